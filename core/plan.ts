@@ -111,17 +111,17 @@ const AvailabilityOptions = z.strictObject({
   outage: seconds(between(0, 1_000_000))
     .optional()
     .describe(
-      "the longest time, in seconds, for which any one kind of operation may go unserved; checked only if set",
+      "the longest time, in seconds, for which no node may serve a probe's write, or its read; checked only if set",
     ),
   recovery: seconds(between(0, 1_000_000))
     .optional()
     .describe(
-      "the longest time, in seconds, that may pass from the end of a fault until every operation is served; checked only if set",
+      "the longest time, in seconds, that may pass from the end of a fault until every node serves its probes; checked only if set",
     ),
   awaits: inert(z.enum(["outage", "recovery"]))
     .optional()
     .describe(
-      "keeps the load running for up to a minute after `duration`, until the last outage or recovery has ended. Studies set this field, and setting `availability.outage` implies `outage`. Values",
+      "turns the probes on, and keeps the load running for up to a minute after `duration`, until the last outage or recovery has ended. Studies set this field. Values",
     ),
   minority: spelled(
     "seconds",
@@ -390,6 +390,14 @@ export const PlanFields = declaredFields({
   measuredLoad: setting("course", { isRecorded: false })(
     inert(z.boolean()).optional(),
     "whether the run's latencies and outages are used, so that the simulator must not slow down fast loops during the load; suites and studies set this field",
+  ),
+  probeInterval: setting("size", { isRecorded: false })(
+    seconds(between(0.001, 3_600)).optional(),
+    "turns on the probes that measure outages, and gives the seconds between two probes of a node. With `availability`, and in studies of outages, the default is 0.1, or a tenth of `timeout` for a SQL database",
+  ),
+  networkFaults: setting("control", { isRecorded: false })(
+    inert(z.array(z.string())).optional(),
+    "the faults that count as conditions of the network, and so begin no outage and excuse no election; studies set this field",
   ),
   failOn: setting("control", { needs: "ownRule" })(
     inert(z.array(z.enum(MALFUNCTIONS))).optional(),

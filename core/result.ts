@@ -208,7 +208,9 @@ export const RunResultFields = z.object({
   nodeEnds: z.array(NodeEnd).readonly(),
   /** What nodes only repeated while the store did not serve or catch up, the most telling first; missing if none did. */
   livelocks: z.array(Livelock).readonly().exactOptional(),
-  /** The longest time for which no node served some kind of operation; null if there was none. Missing if it was not measured. */
+  /** The functions of the workload that wait on purpose, so that no latency counts them. */
+  waits: z.array(z.string()).readonly().exactOptional(),
+  /** The longest gap between successful probes, or else between successful writes. Null is an estimate that found no outage. */
   longestOutage: OutageSummary.nullable().exactOptional(),
   /** Set if the clients only read a mock's record of the system, so that their requests measure nothing of the system. */
   onlyObserves: z.literal(true).exactOptional(),

@@ -146,7 +146,8 @@ export interface Workload<S extends Signature, Api> {
   readonly redeliversAfter?: Nanos;
   /**
    * The operations that every node must serve after the final reads. A workload that sets this also gets the checker
-   * `errors`, and its `final` runs again for the nodes that had no client thread.
+   * `errors`, and its `final` runs again for the nodes that had no client thread. A run that measures outages sends the
+   * first write and the first read of this list throughout its load.
    */
   readonly probes?: () => readonly Probe[];
   /**
@@ -162,6 +163,17 @@ export interface Workload<S extends Signature, Api> {
    * @hidden
    */
   readonly singleCalls?: readonly Probe[];
+  /**
+   * What a run that measures outages sends, in place of `probes` and `singleCalls`.
+   *
+   * @hidden
+   */
+  readonly prober?: ProberCalls<Api>;
+  /**
+   * The functions that take as long as the workload or another client decides, as a watch or the wait for a lock does.
+   * Latencies and throughputs count the calls of all other functions.
+   */
+  readonly waits?: readonly string[];
   /** By function, a limit that replaces the plan's `timeout` where that is shorter. */
   readonly timeouts?: { readonly [f: string]: Nanos };
   readonly checkers: readonly Checker<S>[];
@@ -265,6 +277,17 @@ export interface Probe {
   readonly isUnconditional?: boolean;
   /** Draws the argument, which is otherwise null. `serial` is above the number of operations so far. */
   draw?(serial: number, random: Random): { readonly value: Json; readonly key?: string };
+}
+
+/**
+ * The calls of the prober.
+ *
+ * @hidden
+ */
+export interface ProberCalls<Api> {
+  readonly probes: readonly Probe[];
+  /** Opens a client of the prober's own. Its calls change nothing that a checker sees, so they stay out of the history. */
+  open?(api: Api): Client<Signature>;
 }
 
 /**

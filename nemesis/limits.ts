@@ -110,3 +110,7 @@ function amount({ amountOf, wanted }: Quantity, limit: unknown): number {
   if (found === undefined) throw new UsageError(`limit is ${JSON.stringify(limit)}; give ${wanted}`);
   return found;
 }
+
+export function isLimitFault(name: string): boolean {
+  return LIMITS.some(({ fault }) => fault === name);
+}

@@ -2,38 +2,33 @@
 
 import type { OutageSummary } from "../core/result/outage.ts";
 import { seconds } from "../core/runtime/runtime.ts";
-import { isPrecise, shownAtLeast } from "../core/timeline/outages.ts";
 import { lasting } from "./html/format.ts";
 
+/** Without probes, a time without success may only be a time in which no client has asked. */
+const NOUNS: Readonly<Record<OutageSummary["source"], string>> = {
+  probes: "longest outage",
+  writes: "longest time without a write",
+  estimate: "longest outage, estimated",
+};
+
+/** What the figure is, such as "longest outage". */
+export function nounOfOutage({ source }: OutageSummary): string {
+  return NOUNS[source];
+}
+
 /** "3.3 s, beginning at 5.4 s (1.5 s of it without a majority)" */
-export function describeOutage(outage: OutageSummary | null): string {
-  if (outage === null) return "none seen during the load";
-  const { from, length, least, most, unavoidable, isOfLoneNode, rival } = outage;
-  const start = seconds(from, 1);
-  const when = most === undefined ? `from ${start} to the end of the load` : `beginning at ${start}`;
-  const range =
-    most !== undefined && isRough(outage)
-      ? ` (${least > 0 ? lasting(least) : "0 s"} to ${lasting(most)})`
+export function describeOutage(outage: OutageSummary): string {
+  const { source, from, length, least, unavoidable, isOfLoneNode } = outage;
+  const late =
+    source === "probes" && least < length
+      ? `; Faultline itself was late for ${lasting(length - least)} of it`
       : "";
-  const other = rival
-    ? `; the outage from ${seconds(rival.from, 1)} may have lasted ${lasting(rival.most)}`
-    : "";
-  return `${lengthOfOutage(outage)}${range}, ${when}${describeUnavoidable(length, unavoidable, isOfLoneNode)}${other}`;
+  return `${lengthOfOutage(outage)}, beginning at ${seconds(from, 1)}${describeUnavoidable(length, unavoidable, isOfLoneNode)}${late}`;
 }
 
-/** "3.3 s", "roughly 3.3 s" or "at least 3.3 s" */
-export function lengthOfOutage(outage: OutageSummary): string {
-  const isLowerBound = outage.most === undefined || outage.rival !== undefined;
-  if (isLowerBound && outage.length === 0) return "length unknown";
-  // "At least" is a claim about the lower bound, so a rough figure never gets it.
-  const isGuess =
-    isRough({ ...outage, most: outage.most ?? outage.length }) ||
-    (isLowerBound && shownAtLeast(outage) < outage.length);
-  return `${isGuess ? "roughly " : isLowerBound ? "at least " : ""}${lasting(outage.length)}`;
-}
-
-function isRough({ length, least, most = Infinity }: OutageSummary): boolean {
-  return !isPrecise({ length, least, most, isOpen: false });
+/** "3.3 s" or "at least 3.3 s" */
+export function lengthOfOutage({ source, length, most }: OutageSummary): string {
+  return `${most === undefined && source === "probes" ? "at least " : ""}${lasting(length)}`;
 }
 
 /** Words that follow the length of an outage; empty if the faults always left a majority. */

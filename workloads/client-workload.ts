@@ -21,6 +21,7 @@ export interface ClientWorkload<S extends Signature, Client>
     | "final"
     | "readBack"
     | "probes"
+    | "waits"
     | "sessionProbes"
     | "checkers"
     | "settlesWithin"

@@ -1,278 +1,197 @@
-/** Availability: limits on the outages and the recoveries in the timeline of service. */
+/** Availability: limits on the outages and the recoveries that a run's probes have measured. */
 
-import type { Checker, Verdict } from "../../core/checker.ts";
+import type { Checker } from "../../core/checker.ts";
+import { type FaultSpan, fields, injectedIn } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { operationAt } from "../../core/history/operation.ts";
 import { distinctly } from "../../core/runtime/distinct-times.ts";
-import { SECOND, seconds } from "../../core/runtime/runtime.ts";
-import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
-import { periodAt } from "../../core/timeline/periods.ts";
-import type { Recovery } from "../../core/timeline/recovery.ts";
-import { isPlain, symptomOf } from "../../core/timeline/symptoms.ts";
-import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
-import { commonestErrorOf, gapsOf, JITTER, latestOf } from "../../core/timeline/tracks.ts";
-import { waitsIn } from "../../core/timeline/waits.ts";
-import { Findings, who } from "../findings.ts";
-import { excusing, remedyForUnclear } from "./excused.ts";
+import { MILLISECOND, SECOND, seconds } from "../../core/runtime/runtime.ts";
+import {
+  firstWaitsIn,
+  gapsIn,
+  longestOf,
+  type Recovery,
+  recoveriesIn,
+  type Wait,
+  whyUnprobed,
+} from "../../core/timeline/gaps.ts";
+import { summaryOfGap } from "../../core/timeline/longest-outage.ts";
+import type { Period } from "../../core/timeline/periods.ts";
+import { Findings } from "../findings.ts";
 
 /** What is too long; without a bound, anything is allowed. */
 export interface Bounds {
-  /** The time for which no node serves some kind of operation. */
+  /** The time for which no node serves some kind of probe. */
   readonly outage: Nanos | undefined;
-  /** From the end of a fault until everything is served. */
+  /** From the end of a fault until every node serves each kind of probe. */
   readonly recovery: Nanos | undefined;
   /** The timeout of a request. */
   readonly timeout?: Nanos;
 }
 
-interface Recovered extends Recovery {
-  readonly fault: string;
-  readonly from: Nanos;
-}
+type Limits = Readonly<Record<"outage" | "recovery", Nanos>>;
 
-const TOO_FEW =
-  "and too few requests were sent to tell; raise --concurrency or --rate, or lower --timeout, or add calls if the plan has a script";
-
+const NAME = "availability";
 /** The runner repeats a lost readiness probe within two seconds after this time, or after a longer timeout. */
-const PROBE_TIMEOUT: Nanos = 5 * SECOND;
+const READINESS_TIMEOUT: Nanos = 5 * SECOND;
 
-/** Checks the load and the final recovery. Of several violations of one limit, it reports the longest. */
+/** Of several violations of one limit, it reports the longest. */
 export function availability({ outage = Infinity, recovery = Infinity, timeout = 0 }: Bounds): Checker {
   return {
-    name: "availability",
+    name: NAME,
     check(history) {
       const findings = new Findings();
-      const timeline = timelineOf(history);
-      const recoveries = timeline.faults.flatMap((span): Recovered[] => {
-        const own = timeline.recoveryOf(span);
-        return own === undefined ? [] : [{ ...own, fault: span.fault, from: span.until }];
-      });
-      addLongOutage(history, outage, findings);
+      const faults = injectedIn(history);
+      const { probes = [] } = history.columns;
+      const unprobed = whyUnprobed(history.columns.probes, faults);
+      if (probes.length === 0)
+        return { checker: NAME, validity: "unknown", reason: unprobed as string, checked: 0, anomalies: [] };
+      const gaps = [...firstWaitsIn(probes), ...gapsIn(probes)];
+      const recoveries = unprobed ? [] : recoveriesIn(probes, faults);
+      addLongOutage(history, gaps, outage, findings);
       addSlowRecovery(history, recoveries, recovery, findings);
-      const slack = Math.max(timeout, PROBE_TIMEOUT) + 2 * SECOND;
-      const isDecided =
-        timeline.outages.some(({ least }) => least > outage) ||
-        recoveries.some(({ least }) => least > recovery);
-      const ofWaits = isDecided ? undefined : checkWaits(history, { outage, recovery }, slack, findings);
-      const silent = timeline.tracks.map(({ misses }) =>
-        misses.filter(({ symptom }) => symptom === "silent"),
+      const slack = Math.max(timeout, READINESS_TIMEOUT) + 2 * SECOND;
+      const hasOpenGap = gaps.some(({ isUnfinished }) => isUnfinished);
+      const limits = { outage: hasOpenGap ? outage : Infinity, recovery };
+      const ofLastHeal = findings.none ? checkLastHeals(history, faults, limits, slack, findings) : undefined;
+      const ended = recoveries.filter(
+        ({ isInterrupted, from, until }) => !isInterrupted || until - from > recovery,
       );
-      const unserved = new Set(
-        [...timeline.outages.map(({ misses }) => misses), ...silent]
-          .flat()
-          .map(({ row }) => history.columns.invokeIndex[row]),
-      );
-      const asked = history.client.filter(({ invokeTime }) => periodAt(timeline.load, invokeTime));
-      const refused = asked.filter(
-        ({ type, error, invokeIndex }) =>
-          type !== "ok" && !unserved.has(invokeIndex) && !isPlain(symptomOf(type, error) ?? "silent"),
-      );
-      const verdict = findings.verdict("availability", asked.length, "operations", {
+      const verdict = findings.verdict(NAME, probes.length, "probes", {
         doubt:
-          unclearErrors(timeline, outage, recovery) ??
-          unusualWait(timeline, outage) ??
-          unprovenOutage(timeline, outage) ??
-          unprovenRecovery(recoveries, recovery) ??
-          ofWaits,
+          unprobed ??
+          doubtAbout("outage", gaps, outage) ??
+          doubtAbout("recovery", ended, recovery) ??
+          ofLastHeal,
         evidence: {
-          served: asked.filter(({ type }) => type === "ok").length + refused.length,
-          longestOutageMs: milliseconds(timeline.longestOutage),
-          slowestRecoveryMs: milliseconds(longest(recoveries)),
+          served: probes.filter(({ ok }) => ok).length,
+          longestOutageMs: milliseconds(longestOf(gaps)),
+          slowestRecoveryMs: milliseconds(longestOf(recoveries)),
         },
       });
-      const excused = excusing(
-        verdict,
-        "they look like deliberate refusals, so they count as responses",
-        refused,
-      );
-      const waits = excusedWaits(timeline, Math.min(outage, recovery));
-      return waits.length === 0
-        ? excused
-        : { ...excused, notCompared: [...(excused.notCompared ?? []), ...waits] };
+      const refused = new Set(probes.flatMap((probe) => (probe.ok && probe.refused ? probe.kind : [])));
+      const notCompared = [...refused].map((kind) => ({
+        what: `the refusals of the probe ${kind}`,
+        why: "they look deliberate, so they count as responses",
+      }));
+      return notCompared.length === 0 ? verdict : { ...verdict, notCompared };
     },
   };
 }
 
-/** The kinds that block on purpose, if one of their requests got no response or waited beyond the limit. */
-function excusedWaits(
-  { tracks, excusedStalls }: Timeline,
-  limit: Nanos,
-): NonNullable<Verdict["notCompared"]> {
-  return tracks.flatMap(({ f, habit }) => {
-    const waits = (habit?.waits ?? [])
-      .filter(({ symptom, sent, ended }) => symptom !== "held" || ended - sent > limit)
-      .map(({ sent, ended }) => ended - sent);
-    const stalls = excusedStalls.flatMap((each) => (each.f === f && each.length > limit ? each.length : []));
-    if (waits.length + stalls.length === 0) return [];
-    const most = [...waits, ...stalls].reduce((longest, each) => Math.max(longest, each));
-    return {
-      what: `waits of ${f}`,
-      why: "the operation also waits while there is no fault, so its waits count as no outage",
-      detail: `the longest took ${tenthsFor(most, limit)(most)}`,
-    };
-  });
+/** The time in which Faultline itself was late does not count against the system. */
+function exceeds({ from, until, stalled }: Wait, limit: Nanos): boolean {
+  return until - from - stalled > limit;
 }
 
-/** The doubt about a kind that blocks on purpose, and that no node served for far longer than it waits without faults. */
-function unusualWait({ tracks }: Timeline, limit: Nanos): string | undefined {
-  for (const { f, served, habit } of tracks)
-    for (const gap of gapsOf({ served, misses: habit?.waits ?? [] })) {
-      const [usual, from] = [habit?.longest ?? 0, Math.max(gap.from, gap.misses[0].sent)];
-      const length = Math.min(gap.until, latestOf(gap.misses, "proven")) - from;
-      if (length > Math.max(limit, JITTER * usual))
-        return `from ${seconds(from, 1)} on, no ${f} was served for ${tenthsFor(length, limit)(length)}, whereas it waits for at most ${seconds(usual, 1)} without faults; that may be an outage or a wait for another client, as for a lock; allow that time in availability.outage if it is such a wait`;
-    }
-  return undefined;
+function doubtAbout(what: keyof Limits, waits: readonly Wait[], limit: Nanos): string | undefined {
+  if (limit === Infinity) return undefined;
+  const stalled = waits.find(({ from, until }) => until - from > limit);
+  if (stalled !== undefined)
+    return `the ${what} from ${seconds(stalled.from, 1)} on exceeds its limit only by a time in which Faultline itself sent its probes late; run it on a less busy machine`;
+  const open = waits.find(({ isUnfinished }) => isUnfinished);
+  return (
+    open &&
+    `the ${what} from ${seconds(open.from, 1)} on had not ended when the probes did; end the last fault earlier, or let the script wait after it`
+  );
 }
 
 function tenthsFor(length: Nanos, limit: Nanos): (time: Nanos) => string {
   return distinctly([length, limit], (time) => seconds(time, 1));
 }
 
-/** Two bounds that leave open whether the limit was kept. */
-function rangeAround(limit: Nanos, least: Nanos, most: Nanos): string {
-  const timeOf = distinctly([least, most, limit], (time) => seconds(time, 1));
-  return `${timeOf(least)} and ${timeOf(most)}`;
-}
-
-function addLongOutage(history: History, limit: Nanos, findings: Findings): void {
-  const timeline = timelineOf(history);
-  const tooLong = timeline.outages.filter(({ least }) => least > limit);
-  const outage = longest(tooLong);
-  if (outage === undefined) return;
-  const { from, least, most, isOpen, f, misses } = outage;
-  // The clients may have waited for lost requests long after the system was back.
-  const length = isPrecise({ ...outage, most: 0, isOpen: false }) ? outage.length : least;
-  const mayBeLonger = isOpen || most > 1.1 * length;
-  const error = commonestErrorOf(misses);
-  const reported = { ...outage, until: Math.min(outage.until, from + length) };
-  const [unavoidable, isOfLoneNode] = [timeline.unavoidable(reported), timeline.isOfLoneNode(reported)];
+function addLongOutage(history: History, gaps: readonly Wait[], limit: Nanos, findings: Findings): void {
+  const tooLong = gaps.filter((gap) => exceeds(gap, limit));
+  const gap = longestOf(tooLong);
+  if (gap === undefined) return;
+  const { from, length, unavoidable, isOfLoneNode, f, error } = summaryOfGap(history, gap);
   const cause = isOfLoneNode ? "A node was down or cut off" : "The faults left no majority";
+  const count = tooLong.filter(({ kind }) => kind === gap.kind).length;
   const timeOf = tenthsFor(length, limit);
   const sentences = [
-    `From ${seconds(from, 1)} on, no ${f ?? "request"} was served for ${mayBeLonger ? "at least " : ""}${timeOf(length)}${error ? ` (${error})` : ""}; ${timeOf(limit)} are allowed.`,
+    `From ${seconds(from, 1)} on, no ${f ?? "request"} was served for ${gap.isUnfinished ? "at least " : ""}${timeOf(length)}${error ? ` (${error})` : ""}; ${timeOf(limit)} are allowed.`,
     unavoidable > 0 ? `${cause} for ${seconds(unavoidable, 1)} of that time.` : [],
-    tooLong.length > 1 ? `In all, ${tooLong.length} outages were too long.` : [],
+    count > 1 ? `In all, ${count} outages were too long.` : [],
   ];
-  findings.add(
-    "long outage",
-    "availability",
-    [operationAt(history.columns, misses[0].row).invokeIndex],
-    () => sentences.flat().join(" "),
-    {
-      fromNs: from,
-      elapsedNs: length,
-      limitNs: limit,
-      ...(mayBeLonger && { mayBeLonger }),
-      ...(f !== undefined && { unserved: f }),
-      ...(unavoidable > 0 && { unavoidableNs: unavoidable }),
-      ...(isOfLoneNode && { isOfLoneNode }),
-    },
-  );
+  findings.add("long outage", NAME, witnessesIn(history, gap).slice(0, 1), () => sentences.flat().join(" "), {
+    fromNs: from,
+    elapsedNs: length,
+    limitNs: limit,
+    ...(gap.isUnfinished && { mayBeLonger: true }),
+    ...(f !== undefined && { unserved: f }),
+    ...(unavoidable > 0 && { unavoidableNs: unavoidable }),
+    ...(isOfLoneNode && { isOfLoneNode }),
+  });
 }
 
 function addSlowRecovery(
   history: History,
-  recoveries: readonly Recovered[],
+  recoveries: readonly Recovery[],
   limit: Nanos,
   findings: Findings,
 ): void {
-  const slowest = longest(recoveries.filter(({ least }) => least > limit));
-  if (slowest?.last === undefined) return;
-  const { fault, from, length } = slowest;
-  const last = operationAt(history.columns, slowest.last.row);
-  const timeOf = tenthsFor(length, limit);
+  const slowest = longestOf(recoveries.filter((each) => exceeds(each, limit)));
+  if (slowest === undefined) return;
+  const { fault, from, until, isUnfinished, kind, node } = slowest;
+  const timeOf = tenthsFor(until - from, limit);
   findings.add(
     "slow recovery",
-    "availability",
-    [last.invokeIndex, last.completeIndex],
+    NAME,
+    witnessesIn(history, slowest).slice(-1),
     () =>
-      `The recovery from ${fault} took ${slowest.isOpen ? "at least " : ""}${timeOf(length)}; ${timeOf(limit)} are allowed. The last request that was not served is ${last.f} by ${who(last)} (${last.error ?? "it hung"}).`,
-    { fromNs: from, elapsedNs: length, limitNs: limit },
+      `The recovery from ${fault.fault} took ${isUnfinished ? "at least " : ""}${timeOf(until - from)}; ${timeOf(limit)} are allowed. In that time, ${node === undefined ? "no node served a" : `${node} served no`} ${kind}.`,
+    { fromNs: from, elapsedNs: until - from, limitNs: limit },
   );
 }
 
-/** Adds the first wait after a load that is too long even without the `slack`. Returns a doubt about any shorter wait. */
-function checkWaits(
-  history: History,
-  limits: { readonly outage: Nanos; readonly recovery: Nanos },
+/**
+ * Most probes are no events of the history, so a report shows the operations that were not served in the same time. If
+ * there is none, it shows the nearest event before that time.
+ */
+function witnessesIn({ client, events }: History, { from, until }: Period): number[] {
+  const unserved = client
+    .filter(({ invokeTime }) => from <= invokeTime && invokeTime < until)
+    .filter(({ type, completeTime }) => type !== "ok" || completeTime >= until);
+  if (unserved.length > 0) return unserved.map(({ invokeIndex }) => invokeIndex);
+  const nearest = client.findLast(({ invokeTime }) => invokeTime < until)?.invokeIndex;
+  return [nearest ?? events.findLast(({ time }) => time < until)?.index ?? []].flat();
+}
+
+/**
+ * The runner heals the faults that outlast the probes, and records how long the nodes then take to become ready. That
+ * time breaks a limit only beyond the `slack`. Returns a doubt about any shorter excess.
+ */
+function checkLastHeals(
+  { nemesis }: History,
+  faults: readonly FaultSpan[],
+  limits: Limits,
   slack: Nanos,
   findings: Findings,
 ): string | undefined {
+  const heals = nemesis.filter(({ f }) => f === "heal-core" || f === "heal-all");
+  const endOfLoad = heals[0]?.time ?? Infinity;
+  if (!faults.some(({ from, until }) => from < endOfLoad && until >= endOfLoad)) return undefined;
   let doubt: string | undefined;
-  for (const wait of waitsIn(history))
-    for (const kind of ["outage", "recovery"] as const) {
-      const { from, event, [kind]: length } = wait;
-      const limit = limits[kind];
-      if (length <= limit || (kind === "recovery" && !timelineOf(history).unrecoveredAt(from))) continue;
+  for (const { type, value, time, index } of heals) {
+    const { recovered, firstRecovered = 0 } = fields(value);
+    if (type !== "ok" || typeof recovered !== "number") continue;
+    const lengths = { outage: Number(firstRecovered), recovery: recovered };
+    for (const what of ["outage", "recovery"] as const) {
+      const [length, limit] = [lengths[what], limits[what]];
+      if (length <= limit) continue;
       const timeOf = tenthsFor(length, limit);
-      const what = `Faultline waited for ${timeOf(length)} after the load until ${kind === "outage" ? "any" : "every"} node served`;
-      if ((kind === "outage" ? wait.provenOutage : length) - slack > limit) {
-        findings.add(
-          kind === "outage" ? "long outage" : "slow recovery",
-          "availability",
-          [event.index],
-          () => `${what}; ${timeOf(limit)} are allowed.`,
-          { fromNs: from, waitedNs: length, limitNs: limit },
-        );
-        return undefined;
-      }
-      // The runner itself may cause a failover when it cuts the core off.
-      if (kind === "recovery" || event.f !== "heal-core")
-        doubt ??= `${what}, so the ${kind} may have been too long; let the load or the script send requests for longer after the last fault`;
+      const waited = `Faultline waited for ${timeOf(length)} after the load until ${what === "outage" ? "any" : "every"} node served`;
+      doubt ??= `${waited}, so the ${what} may have been too long; end the last fault during the load or the script`;
+      if (length - slack <= limit) continue;
+      const facts = { fromNs: time - recovered, waitedNs: length, limitNs: limit };
+      const name = what === "outage" ? "long outage" : "slow recovery";
+      findings.add(name, NAME, [index], () => `${waited}; ${timeOf(limit)} are allowed.`, facts);
+      return undefined;
     }
+  }
   return doubt;
 }
 
-function unprovenOutage(
-  { outages, possibleOutages, load, tracks }: Timeline,
-  limit: Nanos,
-): string | undefined {
-  // While other kinds are served, nobody waits for the next request of a rare kind.
-  const utmost = ({ from, until, outer }: Outage): Nanos => {
-    const end = Math.min(
-      outer.until,
-      periodAt(load, from)?.until ?? until,
-      ...tracks.map(({ served }) => served.gapAt(until).until),
-    );
-    return (Number.isFinite(end) ? end : until) - from;
-  };
-  const outage = [...outages, ...possibleOutages].find((each) => utmost(each) > limit);
-  return (
-    outage &&
-    `from ${seconds(outage.from, 1)} on, no ${outage.f ?? "request"} was served for between ${rangeAround(limit, outage.least, utmost(outage))}, ${TOO_FEW}`
-  );
-}
-
-function unprovenRecovery(recoveries: readonly Recovered[], limit: Nanos): string | undefined {
-  const slow = recoveries.find(({ unconfirmed }) => unconfirmed > limit);
-  return (
-    slow &&
-    `the recovery from ${slow.fault} took between ${rangeAround(limit, slow.least, slow.unconfirmed)}, ${TOO_FEW}; the limit must also allow for the latency of a request`
-  );
-}
-
-/** The doubt about a kind that failed for too long with an error that is known neither as a refusal nor as an outage. */
-function unclearErrors({ tracks, calm }: Timeline, outage: Nanos, recovery: Nanos): string | undefined {
-  for (const { f, served, misses: all } of tracks)
-    for (const { from, misses } of gapsOf({
-      served,
-      misses: all.filter(({ symptom }) => symptom === "unclear"),
-    })) {
-      const [{ sent, error }] = misses;
-      const length = latestOf(misses, "sent") - sent;
-      const outlastsRecovery = calm.some(
-        (period) =>
-          period.from > Math.max(0, from) &&
-          Math.min(period.until, sent + length) - Math.max(period.from, sent) > recovery,
-      );
-      if ((length > outage || outlastsRecovery) && served.size > 0)
-        return `from ${seconds(sent, 1)} on, every ${f} failed for ${tenthsFor(length, Math.min(outage, recovery))(length)} with an error that may be a refusal or an outage (${error}); ${remedyForUnclear(error)}`;
-    }
-  return undefined;
-}
-
-function milliseconds(duration: Duration | undefined): number {
-  return Math.round((duration?.length ?? 0) / 1e6);
+function milliseconds(period: Period | undefined): number {
+  return period === undefined ? 0 : Math.round((period.until - period.from) / MILLISECOND);
 }

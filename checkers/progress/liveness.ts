@@ -17,8 +17,7 @@ import type { Json, Nanos, NodeId, Op } from "../../core/history/op.ts";
 import { PROBE, probedIn } from "../../core/history/probed.ts";
 import { classify, isResponse, mayBeRole, namesDefect, TIMED_OUT } from "../../core/result/error-kinds.ts";
 import { seconds } from "../../core/runtime/runtime.ts";
-import { periodAt } from "../../core/timeline/periods.ts";
-import { timelineOf } from "../../core/timeline/timeline.ts";
+import { calmPeriods, periodAt } from "../../core/timeline/periods.ts";
 import { Findings, who } from "../findings.ts";
 import { FINAL, FINAL_TIMEOUT } from "../properties/settling.ts";
 import { type Excused, excusing } from "./excused.ts";
@@ -279,7 +278,7 @@ function lastErrorOf(history: History, nodes: readonly NodeId[], before: Nanos):
   const last = history.client.findLast(
     ({ askedNode = "", invokeTime }) => nodes.includes(askedNode) && invokeTime < before,
   );
-  return last && periodAt(timelineOf(history).calm, last.invokeTime) && last.error?.split("\n", 1)[0];
+  return last && periodAt(calmPeriods(history), last.invokeTime) && last.error?.split("\n", 1)[0];
 }
 
 function healedOf(value: Json): Healed | undefined {

@@ -16,7 +16,6 @@ import { serviceOf } from "../../core/timeline/majority.ts";
 import { type Period, periodAt } from "../../core/timeline/periods.ts";
 import { plannedCauseOf } from "../../core/timeline/planned.ts";
 import { isPlain, lacksSpace, symptomOf } from "../../core/timeline/symptoms.ts";
-import { type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
 import {
   commonestErrorOf,
   type Gap,
@@ -27,6 +26,7 @@ import {
   patternOf,
   type Track,
 } from "../../core/timeline/tracks.ts";
+import { type Traffic, trafficOf } from "../../core/timeline/traffic.ts";
 import type { Findings } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
 import { type Excused, remedyForUnclear } from "./excused.ts";
@@ -70,11 +70,11 @@ export function checkStandstills(
 ): { readonly doubt: string | undefined; readonly excused: readonly (Excused & { readonly why: string })[] } {
   const bound = Math.max(usualBound, allowances.within?.() ?? 0);
   if (history.end <= bound) return { doubt: undefined, excused: [] };
-  const timeline = timelineOf(history);
+  const traffic = trafficOf(history);
   const excused: (Excused & { readonly why: string })[] = [];
   const reported: Standstill[] = [];
   let doubt: string | undefined;
-  const standstills = standstillsIn(timeline, bound, allowances);
+  const standstills = standstillsIn(traffic, bound, allowances);
   for (const standstill of standstills) {
     const {
       track: { f },
@@ -98,12 +98,12 @@ export function checkStandstills(
         error,
         why: `they lasted for ${seconds(until - from)} without a fault, but ${excuse}`,
       });
-    else if (mayRefuse && mayBeDeliberate(standstill, timeline))
+    else if (mayRefuse && mayBeDeliberate(standstill, traffic))
       doubt ??= `${outcome}; ${remedyForUnclear(standstill.error)}`;
     else {
       reported.push(standstill);
       const overlaps = (other: Standstill): boolean => covers({ ...other, node: node && other.node });
-      const stalled = isTotal(standstill, timeline)
+      const stalled = isTotal(standstill, traffic)
         ? undefined
         : [...new Set(standstills.filter(overlaps).map(({ track }) => track.f))];
       const first = operationAt(history.columns, misses[0].row);
@@ -134,7 +134,7 @@ export function checkStandstills(
 
 /** Those of the whole system come first, and the longest first. A kind that never succeeds is left to `stats`. */
 function standstillsIn(
-  { tracks, calm, faults }: Timeline,
+  { tracks, calm, faults }: Traffic,
   bound: Nanos,
   { backsOff }: Allowances,
 ): Standstill[] {
@@ -170,7 +170,7 @@ function standstillsIn(
 }
 
 /** Whether no kind of operation succeeded. The kinds stop and resume at slightly different times, so the edges do not count. */
-function isTotal({ node, from, until }: Standstill, { tracks }: Timeline): boolean {
+function isTotal({ node, from, until }: Standstill, { tracks }: Traffic): boolean {
   const edge = (until - from) / 4;
   return tracks.every(
     ({ succeeded, servedBy }) =>
@@ -209,33 +209,33 @@ function excuseFor(
   mayRefuse: boolean,
 ): string | undefined {
   const { misses, error, from, node } = standstill;
-  const timeline = timelineOf(history);
+  const traffic = trafficOf(history);
   const planned = plannedCauseOf(
     error,
-    timeline.faults.filter((fault) => fault.from <= from),
+    traffic.faults.filter((fault) => fault.from <= from),
     destructive,
   );
   if (planned !== undefined) return `the fault ${planned} may have caused them`;
-  if (isOverloaded(standstill, timeline.tracks))
+  if (isOverloaded(standstill, traffic.tracks))
     return "the load may have been more than the system can serve";
   if (node === undefined && !wasAskedEverywhere(standstill, history, nodes))
     return "not every node was asked";
   const isRefused = mayRefuse && !isMostly(misses, ({ symptom }) => isPlain(symptom));
-  return isRefused && !cameWithFault(standstill, timeline) ? "look like deliberate refusals" : undefined;
+  return isRefused && !cameWithFault(standstill, traffic) ? "look like deliberate refusals" : undefined;
 }
 
 /** A state may rightly change for good, as when an item is sold out. So an unknown error needs a fault to convict. */
-function mayBeDeliberate(standstill: Standstill, timeline: Timeline): boolean {
+function mayBeDeliberate(standstill: Standstill, traffic: Traffic): boolean {
   const { misses, error } = standstill;
   if (!isMostly(misses, ({ symptom }) => isPlain(symptom))) return true;
   return (
     misses.some((miss) => miss.error !== "") &&
     symptomOf("fail", error) === "unclear" &&
-    !cameWithFault(standstill, timeline)
+    !cameWithFault(standstill, traffic)
   );
 }
 
-function cameWithFault({ gap }: Standstill, { faults }: Timeline): boolean {
+function cameWithFault({ gap }: Standstill, { faults }: Traffic): boolean {
   return faults.some(({ from, until }) => until >= gap.from && from <= gap.misses[0].ended);
 }
 
@@ -263,7 +263,7 @@ function wasAskedEverywhere(
   const members = healed ? strings(fields(healed.value).nodes) : nodes;
   const peers = members?.filter((member) => serviceOf(member) === serviceOf(misses[0].node));
   if (lacksSpace(error) || peers?.every((peer) => asked.has(peer))) return true;
-  if (timelineOf(history).faults.some(changesMembers)) return false;
+  if (trafficOf(history).faults.some(changesMembers)) return false;
   return (track.isServedByAll && asked.size > 1) || isMostly(misses, ({ symptom }) => symptom === "silent");
 }
 

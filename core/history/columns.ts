@@ -4,7 +4,9 @@
  * `ColumnsBuilder` takes events one by one, pairs and validates them, and keeps none: a reader of a file can stream
  * millions of them through it.
  */
+
 import { NEMESIS, type NodeId, type Op, type Process } from "./op.ts";
+import type { ProbeRecord } from "./probe-records.ts";
 import { Values } from "./values.ts";
 
 /** The error for a list of events that is not a history, such as a completion without an invocation. */
@@ -45,6 +47,8 @@ export interface Columns {
   readonly unfinished?: true;
   /** All nodes of the run, if it is known. `nodes` has only those that the operations name. */
   readonly clusterNodes?: readonly NodeId[];
+  /** The probes of the run, if it had a prober. */
+  readonly probes?: readonly ProbeRecord[];
   readonly functions: readonly string[];
   readonly keys: readonly string[];
   readonly nodes: readonly NodeId[];

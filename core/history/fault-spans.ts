@@ -96,6 +96,11 @@ export function faultSpans(history: Pick<History, "nemesis" | "end">): FaultSpan
   );
 }
 
+/** The spans of the faults that were not refused. */
+export function injectedIn(history: Pick<History, "nemesis" | "end">): FaultSpan[] {
+  return faultSpans(history).filter(({ refused }) => refused === undefined);
+}
+
 /** A fault may have found no process, connection or clock. Only a heal of its own counts its effects. */
 export function tookEffect({ needs, refused, hits, did, nodes }: FaultSpan): boolean {
   const { effects, connections, obstacle, offsets = null, byMs, rate } = fields(did);

@@ -33,8 +33,6 @@ export type Probed = {
   readonly refused?: readonly Pick<Unserved, "f" | "node" | "error">[];
   /** The functions that kept failing at the end of the load, and whose last request has worked since. */
   readonly servedAgain?: readonly string[];
-  /** For how long some operation failed on every node, before it was first served after the heal. */
-  readonly unservedFor?: Nanos;
   /** The successes of the probes that are checked. */
   readonly responses?: readonly ProbeResponse[];
 };

@@ -1,4 +1,5 @@
 /** A stored run, as reports and comparisons read it. */
+
 import type { FileOperation } from "../cluster/call-site.ts";
 import type { UsageSample } from "../cluster/usage.ts";
 import type { ClusterEvent } from "../cluster.ts";
@@ -6,6 +7,7 @@ import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import type { Plan } from "../plan.ts";
 import type { MessageRecord, RunResult } from "../result.ts";
+import type { RequestRecord } from "./requests.ts";
 
 /** Everything a report needs to know about a run. */
 export interface FinishedRun {
@@ -15,6 +17,8 @@ export interface FinishedRun {
   readonly torn: boolean;
   readonly trace: readonly ClusterEvent[];
   readonly messages: readonly MessageRecord[];
+  /** The requests of a steady load, with the times at which they were due. */
+  readonly requests?: readonly RequestRecord[];
   /** The file operations of guests in a failed run, oldest first. A long run keeps only its last ones. */
   readonly files?: readonly FileOperation[];
   /** The log lines of the nodes, oldest first; undefined for simulated nodes. */

@@ -33,7 +33,7 @@ export interface Arrivals {
 }
 
 /** Whether a request that failed after this time has run out of time, rather than been refused. */
-export function hasTimedOut(elapsed: Nanos, timeout: Nanos): boolean {
+function hasTimedOut(elapsed: Nanos, timeout: Nanos): boolean {
   return elapsed >= 0.9 * timeout;
 }
 

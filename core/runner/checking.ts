@@ -4,6 +4,7 @@ import { Budget, type Checker, type Verdict } from "../checker.ts";
 import { withClusterNodes } from "../history/cluster-nodes.ts";
 import { History } from "../history/history.ts";
 import { type Json, NEMESIS, type Op } from "../history/op.ts";
+import { withProbes } from "../history/probe-records.ts";
 import { probedIn } from "../history/probed.ts";
 import type { Stage } from "../place.ts";
 import type { Course } from "../plan/case.ts";
@@ -22,7 +23,9 @@ import { AssertionLog } from "../runtime/assertions.ts";
 import { mergeScopes, type Omission, requiredIn } from "../scope.ts";
 import { playOf } from "../script/play.ts";
 import { accountedSteps, omittedSteps, withRemediesFor } from "../script/step-scope.ts";
-import { longestOutageIn } from "../timeline/summary.ts";
+import { sumOf } from "../statistics.ts";
+import { steadyRequests } from "../timeline/load-requests.ts";
+import { longestOutageIn } from "../timeline/longest-outage.ts";
 import { withoutLostEndpoints } from "./attached/lost-endpoints.ts";
 import { countedFaults, unseenIn } from "./faults/counted.ts";
 import { withHinderedTransfers } from "./faults/hindered.ts";
@@ -68,7 +71,10 @@ export function checkedRun(
   const { events } = recording;
   const observed = booted.observed();
   run.close();
-  const known = withClusterNodes(new History(events), booted.cluster.nodes);
+  const known = withProbes(
+    withClusterNodes(new History(events), booted.cluster.nodes),
+    recording.prober?.records,
+  );
   const history = cameToItsEnd(plan, run.starts) ? known : known.unfinished();
   const checkers = [...workload.checkers, ...test.checkers].map((each) =>
     run.cut ? afterCut(each, run) : each,
@@ -142,14 +148,17 @@ export function checkedRun(
     { notTried: [...lateHeals(history.nemesis, plan), ...unskewedIn(observed.trace)] },
     { notTried: unusedIn(run.runtime, plan, test.omissions?.notTried) },
   ]);
+  const isWrite = classifierOf(test);
   const scope = hasFailed
     ? parts
     : withUntestedDurability(
         withUnexposedSyncErrors(withHinderedTransfers(parts, observed.trace), history, observed.trace),
         history,
-        classifierOf(test),
+        isWrite,
       );
   const play = playOf(plan);
+  const { waits = [], onlyObserves } = workload;
+  const longestOutage = onlyObserves ? undefined : longestOutageIn(history, isWrite);
   const result: RunResult = {
     ...overall,
     scope:
@@ -161,7 +170,9 @@ export function checkedRun(
     ...(missedSteps.length > 0 && { missedSteps }),
     nodeEnds,
     ...(livelocks.length > 0 && { livelocks: withoutSecrets(livelocks, booted) }),
-    ...(workload.onlyObserves ? { onlyObserves: true } : { longestOutage: longestOutageIn(history) }),
+    ...(onlyObserves && { onlyObserves }),
+    ...(waits.length > 0 && { waits }),
+    ...(longestOutage && { longestOutage }),
     reached: { ...observed.reached, ...assertionPoints(assertions) },
     ...(summaries.length > 0 && { assertions: summaries }),
     counts: {
@@ -183,12 +194,18 @@ export function checkedRun(
   };
   const { trace, files, firstReached, coverage = [] } = observed;
   return {
+    plan,
     history,
     result: withOutOfMemory(withCut(result, run.cut, plan, events.length), run.memory.outOfMemory),
     trace: store?.leaders.addedTo(trace) ?? trace,
     messages: observed.messages,
     ...(run.course && { course: run.course }),
-    ...(run.arrivals.length > 0 && { arrivals: run.arrivals }),
+    ...(run.arrivals.length > 0 && {
+      requests: steadyRequests(history, run.arrivals, waits, plan.place !== "simulated"),
+      heldBack: sumOf(
+        run.arrivals.map(({ heldBack, unsent }) => heldBack + (waits.length > 0 ? unsent.length : 0)),
+      ),
+    }),
     ...(booted.clocks && { clocks: booted.clocks() }),
     ...(files && { files }),
     ...(firstReached && { firstReached }),
@@ -225,7 +242,7 @@ export function checkedJournal(history: History, checkers: readonly Checker[], p
   const at = history.events.at(-1)?.time ?? 0;
   const [operations, virtualSeconds] = [history.rows.length, Math.round(at / 1e6) / 1e3];
   const counts = { operations, succeeded: history.succeeded, events: 0, virtualSeconds };
-  const result = { ...failedAtBoot(verdicts).result, counts, phases: { load: 0, cut: at } };
+  const result = { ...failedAtBoot(plan, verdicts).result, counts, phases: { load: 0, cut: at } };
   return withCut(result, { by: "interruption", at }, plan, history.events.length);
 }
 
@@ -261,7 +278,7 @@ export async function concludedCase<Api>(
   return { ...finished, result: { ...result, ...overall, scope, verdicts } };
 }
 
-export function failedAtBoot(verdicts: readonly Verdict[]): Run {
+export function failedAtBoot(plan: Plan, verdicts: readonly Verdict[]): Run {
   const result: RunResult = {
     ...overallVerdict(verdicts, [], []),
     scope: scopeOfVerdicts(verdicts),
@@ -274,7 +291,7 @@ export function failedAtBoot(verdicts: readonly Verdict[]): Run {
     phases: {},
     notes: [],
   };
-  return { history: new History([]).unfinished(), result, trace: [], messages: [] };
+  return { plan, history: new History([]).unfinished(), result, trace: [], messages: [] };
 }
 
 /** The verdict for a run that was aborted because it did not finish. */

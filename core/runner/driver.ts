@@ -126,6 +126,40 @@ export class Driver {
     });
   }
 
+  /** A process of `thread` that has never been used. */
+  newProcess(thread: Thread): Process {
+    return this.#schedule.newProcess(thread);
+  }
+
+  /**
+   * Makes one call of such a process, which no generator hears of and no phase waits for. If the call `isRecorded`, it
+   * returns the index of the invocation.
+   */
+  beside(
+    worker: Worker,
+    process: Process,
+    call: Call,
+    isRecorded: boolean,
+    done: (outcome: Outcome) => void,
+  ): number | undefined {
+    if (this.#closed) return undefined;
+    const index = this.#index;
+    try {
+      if (isRecorded)
+        this.#invoke(worker, process, call, (event) => {
+          this.#options.record(event as Op);
+          if (event.type !== "invoke") done(event as Outcome);
+        });
+      else {
+        worker.prepare(process);
+        worker.invoke(worker.bind(call), done, this.#abandon);
+      }
+    } catch (error) {
+      this.#abandon(error);
+    }
+    return isRecorded ? index : undefined;
+  }
+
   /**
    * Connects the clients of all threads. Until `leaveConnections`, idle clients also connect again as soon as a node
    * serves after a failure, as the connections of an application do. Never rejects for a node that cannot be reached.

@@ -10,13 +10,12 @@ import type { Nanos, NodeId, Op, Signature } from "../history/op.ts";
 import type { Place, Stage } from "../place.ts";
 import type { Course } from "../plan/case.ts";
 import type { Plan } from "../plan.ts";
+import type { RequestRecord } from "../result/requests.ts";
 import type { RunResult } from "../result.ts";
 import type { Cutoff } from "../runtime/cutoff.ts";
 import type { Omissions } from "../scope.ts";
-import type { Workload } from "../workload.ts";
-import type { Arrivals } from "./arrivals.ts";
+import type { Probe, ProberCalls, Workload } from "../workload.ts";
 import type { Ending, EndingScene } from "./ending.ts";
-import type { NodeReader } from "./faults/node-probes.ts";
 import type { Mover, MoverFactory } from "./mover.ts";
 import type { OngoingRun } from "./ongoing-run.ts";
 import type { StageFactory } from "./stage.ts";
@@ -34,6 +33,21 @@ export interface StoreTraits {
   readonly formsWithin: Nanos;
   /** The readiness probe notes here which node has served while all others refused. */
   readonly boot: { server?: NodeId };
+}
+
+/**
+ * How the outages of a run are measured.
+ *
+ * @hidden
+ */
+export interface ProberSetup extends Pick<ProberCalls<unknown>, "open"> {
+  /** The time between two probes of one kind at one node. */
+  readonly interval: Nanos;
+  /** One call of each kind. They are known after the workload's setup. */
+  probes(): readonly Probe[];
+  /** Whether the probes go on until every node is back after the last heal, and not only until the last outage has ended. */
+  readonly awaitsRecovery: boolean;
+  readonly networkFaults: readonly string[];
 }
 
 /** The checker in whose name a defect in a function of a definition is reported. */
@@ -118,11 +132,11 @@ export interface Test<Api> {
    */
   requireGeneratedCalls?(): void;
   /**
-   * Whether a load that awaits the end of an outage may end.
+   * Set if the run measures outages.
    *
    * @hidden
    */
-  isServingAgain?(plan: Plan, history: History, hasUnservedProbe?: boolean): boolean;
+  readonly prober?: ProberSetup | undefined;
   /**
    * Makes the runs that this one builds on, such as one without faults, unless this thread has them.
    *
@@ -143,12 +157,6 @@ export interface Test<Api> {
    * @hidden
    */
   mover?(...given: Parameters<MoverFactory<Api>>): Mover<Api>;
-  /**
-   * Set if the recovery of each node is measured by probes, since the workload's clients cannot show it.
-   *
-   * @hidden
-   */
-  readerOf?(api: Api): NodeReader;
   /**
    * Compares a case with serial runs, once its own cluster has stopped.
    *
@@ -207,6 +215,7 @@ export interface Sink {
 
 /** A finished run: its history and its verdict. */
 export interface Run {
+  readonly plan: Plan;
   readonly history: History;
   readonly result: RunResult;
   readonly trace: ReturnType<Stage<unknown>["observed"]>["trace"];
@@ -220,11 +229,17 @@ export interface Run {
    */
   readonly course?: Course;
   /**
-   * When the requests of each round were due, if the plan has a steady `arrivalProcess`.
+   * The requests with the times at which they were due, if the plan has a steady `arrivalProcess`.
    *
    * @hidden
    */
-  readonly arrivals?: readonly Arrivals[];
+  readonly requests?: readonly RequestRecord[];
+  /**
+   * How often a request of that load was due, and the workload had none to make.
+   *
+   * @hidden
+   */
+  readonly heldBack?: number;
   /**
    * What the simulator has seen of the clocks of the programs.
    *

@@ -1,4 +1,5 @@
 /** The load of each round of a run: the workload's operations at the plan's rate, and the schedules of its faults. */
+
 import { type Fault, type FaultOptions, isPowerLoss } from "../fault.ts";
 import { any } from "../generator/combinators.ts";
 import type { Context, OpGenerator, Step } from "../generator/generator.ts";
@@ -7,6 +8,7 @@ import { stagger } from "../generator/timing.ts";
 import { Wrapper } from "../generator/wrappers.ts";
 import type { Nanos, Signature } from "../history/op.ts";
 import type { Stage } from "../place.ts";
+import { isProbed } from "../plan/measured.ts";
 import { servicesFor } from "../plan/services.ts";
 import type { Plan } from "../plan.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
@@ -20,11 +22,8 @@ import { Overtime, overtimeForFaults, overtimeForOutages, type Progress } from "
 export const FAULTS_PER_ROUND = 2;
 
 /** Why the plan cannot have a second round; undefined if it can. */
-export function whyOneRound(
-  { availability: { outage, recovery } }: Plan,
-  workload: Workload<Signature, never>,
-): string | undefined {
-  if ((outage ?? recovery) !== undefined) return "availability is checked only until the first recovery";
+export function whyOneRound(plan: Plan, workload: Workload<Signature, never>): string | undefined {
+  if (isProbed(plan)) return "the probes that measure availability end before the first recovery";
   return whyFinalIsLast(workload);
 }
 

@@ -43,6 +43,8 @@ const GRACE_ROUND_TRIPS = 1_500;
 const GRACE_RECOVERIES = 8;
 /** The share of the plan's budget that a check in mid-run may take. */
 const MID_RUN = 1 / 20;
+/** With these calls, a script does what the stages after a load do. The probes end before those. */
+const ENDS_OF_LOAD = ["heal-core", "heal-all", AWAIT_MAJORITY];
 /** The titles of the phases that are announced, by their short names. */
 const TITLES = {
   load: "running the workload",
@@ -282,6 +284,8 @@ export class OngoingRun {
   /** Performs a call of the nemesis. A script that was made from a history may have the calls of any stage. */
   async #perform(call: Call): Promise<Json> {
     if (call.f === IDLE || call.f === UNMET) return null;
+    const { prober } = this.recording;
+    if (prober && ENDS_OF_LOAD.includes(call.f)) await prober.finish();
     if (call.f === PROBE) return this.offRecord((scene) => this.#probe(scene));
     if (call.f === AWAIT_MAJORITY) return this.minority.awaitMajority(call.value as Minority);
     if (call.f === END_MINORITY) return this.minority.end();
@@ -291,7 +295,7 @@ export class OngoingRun {
     return { ...(await this.healer.healAll()), ...this.#unconditionalWrites() };
   }
 
-  /** The timeline has only the history, so the heal records which functions are unconditional writes. */
+  /** Liveness has only the history, so the heal records which functions are unconditional writes. */
   #unconditionalWrites(): { readonly unconditional?: string[] } {
     const unconditional = unconditionalAmong(this.test.workload.probes?.());
     return unconditional.length > 0 ? { unconditional } : {};

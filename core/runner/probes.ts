@@ -103,12 +103,6 @@ export async function probeAll(probing: Probing): Promise<Probed> {
     }
   };
   const began = runtime.clock.monotonic();
-  let unservedFor = 0;
-  // What was served after the heal had recovered, even if the final operations have overloaded the system since.
-  const healed = history.nemesis.findLast(({ f }) => f === "heal-all")?.index ?? 0;
-  const isServed = (f: string): boolean =>
-    pairs.some(({ probe, succeeded }) => probe.f === f && succeeded > 0) ||
-    history.byFunction(f).some(({ type, invokeIndex }) => type === "ok" && invokeIndex > healed);
   let open = pairs;
   for (let round = 1; ; round++) {
     const waited = runtime.clock.monotonic() - began;
@@ -123,7 +117,6 @@ export async function probeAll(probing: Probing): Promise<Probed> {
       round >= ROUNDS_OF_DOUBT &&
       !unserved.some(({ certain }) => certain) &&
       !open.some(hasServed);
-    if (unserved.some(({ f, certain }) => certain && !isServed(f))) unservedFor = waited;
     const isViolated = unserved.some(({ error }) => namesAssertion(error));
     // That a store's followers refuse is known from the load, and not guessed from the text of their errors.
     const isExplained = ({ probe }: Pair): boolean =>
@@ -139,7 +132,6 @@ export async function probeAll(probing: Probing): Promise<Probed> {
         bound,
         pairs: pairs.length,
         unserved: unserved.map((each) => ({ ...each, certain: each.certain && isLate })),
-        ...(unservedFor > 0 && unserved.length === 0 && { unservedFor }),
         ...(refused.length > 0 && { refused }),
         ...(responses.length > 0 && { responses }),
       };

@@ -27,11 +27,11 @@ import type { EndingScene } from "./ending.ts";
 import { CallEvents } from "./faults/calls.ts";
 import { ExitedNodes } from "./faults/exited-nodes.ts";
 import { Injectors } from "./faults/injectors.ts";
-import { NodeProbes } from "./faults/node-probes.ts";
 import { Ownership } from "./faults/ownership.ts";
-import type { Test } from "./interfaces.ts";
+import type { ProberSetup, Test } from "./interfaces.ts";
 import { membersAmong } from "./members.ts";
 import type { Mover } from "./mover.ts";
+import { Prober } from "./prober.ts";
 import { Worker, type WorkerOptions } from "./worker.ts";
 
 interface Hooks {
@@ -51,6 +51,8 @@ export class Recording<Api> {
   readonly ownership: Ownership;
   readonly calls: CallEvents;
   readonly lookups: Lookups;
+  /** Undefined unless the run measures outages. */
+  readonly prober: Prober | undefined;
   /** The nodes that clients connect to. */
   readonly nodes: readonly NodeId[];
   readonly events: Op[] = [];
@@ -59,7 +61,6 @@ export class Recording<Api> {
   readonly #stage: Stage<Api>;
   readonly #mover: Mover<Api> | undefined;
   readonly #exited: ExitedNodes;
-  #probes: NodeProbes | undefined;
   /** The position of the node that thread 0 talks to. */
   #firstNode = 0;
 
@@ -110,6 +111,23 @@ export class Recording<Api> {
         react(event);
       },
     });
+    this.prober = test.prober && this.#proberOf(test.prober);
+  }
+
+  #proberOf(setup: ProberSetup): Prober {
+    const { driver, events, nodes } = this;
+    const { cluster, runtime } = this.#stage;
+    return new Prober(setup, {
+      runtime,
+      driver,
+      events,
+      nodes,
+      isMember: (node) => membersAmong([node], cluster).length > 0,
+      newClient: (node) => ({
+        worker: new Worker(this.#clientsOf(() => node, undefined, setup.open)),
+        process: driver.newProcess(nodes.indexOf(node) % this.#test.plan.concurrency),
+      }),
+    });
   }
 
   /**
@@ -145,42 +163,24 @@ export class Recording<Api> {
 
   /** Whether the clients of the random load connect before it, or move between nodes during it. */
   get preparesClients(): boolean {
-    return isOpenLoop(this.#test.plan) || this.#mover !== undefined || this.#test.readerOf !== undefined;
-  }
-
-  get hasUnservedProbe(): boolean {
-    return this.#probes?.isAnyUnserved === true;
+    return isOpenLoop(this.#test.plan) || this.#mover !== undefined;
   }
 
   /** Lets the clients behave like those of an application, until `releaseClients`. It takes at most the plan's timeout. */
   prepareClients(): Promise<void> {
     return new Promise((resolve, reject) => {
       const timer = this.#stage.runtime.timer(Math.round(this.#test.plan.timeout * SECOND), resolve);
-      Promise.all([this.driver.keepConnected(), this.#mover?.start(), this.#startProbes()]).then(() => {
+      Promise.all([this.driver.keepConnected(), this.#mover?.start()]).then(() => {
         timer.cancel();
         resolve();
       }, reject);
     });
   }
 
-  #startProbes(): Promise<void> | undefined {
-    const [{ readerOf }, { cluster, runtime }] = [this.#test, this.#stage];
-    if (readerOf === undefined || this.#probes !== undefined) return undefined;
-    const readers = new Map(this.nodes.map((node) => [node, readerOf(cluster.api(node))]));
-    this.#probes = new NodeProbes(readers, () => membersAmong(this.nodes, cluster), runtime);
-    return this.#probes.start();
-  }
-
-  #stopMoverAndProbes(): void {
-    this.#mover?.stop();
-    this.#probes?.close();
-    this.#probes = undefined;
-  }
-
   /** The recovery and the final reads address single nodes, so each client goes back to its own node. */
   releaseClients(): void {
     this.driver.leaveConnections();
-    this.#stopMoverAndProbes();
+    this.#mover?.stop();
   }
 
   moveClientsTo(firstNode: number): void {
@@ -227,7 +227,11 @@ export class Recording<Api> {
     }
   }
 
-  #clientsOf(nodeOf: (process: Process) => NodeId, mover?: Mover<Api>): WorkerOptions {
+  #clientsOf(
+    nodeOf: (process: Process) => NodeId,
+    mover?: Mover<Api>,
+    own?: ProberSetup["open"],
+  ): WorkerOptions {
     const { cluster, runtime } = this.#stage;
     return {
       runtime,
@@ -237,7 +241,8 @@ export class Recording<Api> {
         const node = nodeOf(process);
         const routed = mover?.open(node, (each) => cluster.api(each, process), servedBy);
         const api = routed ? routed.api : cluster.api(node, process, servedBy);
-        return { client: this.#test.workload.open(api, process, runtime), node, api, route: routed?.route };
+        const client = own?.(api) ?? this.#test.workload.open(api, process, runtime);
+        return { client, node, api, route: routed?.route };
       },
     };
   }
@@ -252,6 +257,7 @@ export class Recording<Api> {
   close(): void {
     this.isClosed = true;
     this.driver.close();
-    this.#stopMoverAndProbes();
+    this.#mover?.stop();
+    this.prober?.close();
   }
 }

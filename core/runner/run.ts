@@ -58,7 +58,7 @@ async function played<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
     } catch (error) {
       const by = sink.cutoff?.cause;
       if (by !== undefined && !hasBegun) {
-        const empty = failedAtBoot([]);
+        const empty = failedAtBoot(test.plan, []);
         return { ...empty, result: withCut(empty.result, { by, at: 0 }, test.plan, 0) };
       }
       if (hasBegun || !(error instanceof BootAgain)) throw error;
@@ -98,7 +98,7 @@ async function bootAndRun<Api>(
     const booting = test.place.boot(test.plan, watching, needsOf(test));
     booted = await (test.plan.place === "simulated" ? booting : unlessInterrupted(booting, sink));
   } catch (error) {
-    if (error instanceof SetupAssertion) return failedAtBoot([strayVerdict(error.message)]);
+    if (error instanceof SetupAssertion) return failedAtBoot(test.plan, [strayVerdict(error.message)]);
     // A remark may name the cause, such as another backend or port than the user expects.
     if (error instanceof UsageError) error.message = [error.message, ...(test.remarks ?? [])].join("\n");
     throw error;

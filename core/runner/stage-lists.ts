@@ -6,6 +6,7 @@ import type { StageFactory } from "./stage.ts";
 import { dependencyMinority } from "./stages/dependency-minority.ts";
 import { exploredCase } from "./stages/explored-case.ts";
 import { finalReads } from "./stages/final-reads.ts";
+import { lastProbes } from "./stages/last-probes.ts";
 import { minorityBeforeFinalReads, minorityRounds } from "./stages/minority-rounds.ts";
 import { probes } from "./stages/probes.ts";
 import { randomLoad } from "./stages/random-load.ts";
@@ -22,21 +23,21 @@ type Stages = { readonly [play in "load" | "script" | "case"]: readonly StageFac
 
 /** For a user's replicated store, of which only trying shows which nodes serve. */
 const OF_STORES: Stages = {
-  load: [setup, rounds([storeLoad, release, recovery, storeReads]), storeMinority, probes],
+  load: [setup, rounds([storeLoad, lastProbes, release, recovery, storeReads]), storeMinority, probes],
   script: [setup, script, release, recovery, storeReads, storeMinority, probes],
-  case: [setup, exploredCase, release, recovery, storeReads],
+  case: [setup, exploredCase, lastProbes, release, recovery, storeReads],
 };
 
 /** For services, single servers and the built-in systems. */
 const OF_OTHERS: Stages = {
   load: [
     setup,
-    rounds([randomLoad, release, minorityBeforeFinalReads, recovery, finalReads]),
+    rounds([randomLoad, lastProbes, release, minorityBeforeFinalReads, recovery, finalReads]),
     minorityRounds,
     probes,
   ],
   script: [setup, script, release, dependencyMinority, recovery, finalReads, probes],
-  case: [setup, exploredCase, release, recovery, finalReads],
+  case: [setup, exploredCase, lastProbes, release, recovery, finalReads],
 };
 
 export function stagesOf({ plan, store }: Pick<Test<unknown>, "plan" | "store">): readonly StageFactory[] {

@@ -4,6 +4,7 @@ import { faultCall, spanKey } from "../history/fault-call.ts";
 import type { History, Operation } from "../history/history.ts";
 import { AWAIT_MAJORITY } from "../history/minority.ts";
 import { IDLE, type Json, NEMESIS } from "../history/op.ts";
+import { invocationsOfProbes, workloadOperations } from "../history/probe-records.ts";
 import { PROBE } from "../history/probed.ts";
 import { UNMET } from "../history/unmet.ts";
 import { CONCLUDE, factsOf, type Plan, type ScriptedCall } from "../plan.ts";
@@ -19,8 +20,11 @@ const HEAL_CORE = "heal-core";
 /** The invocations of a history, the nemesis's and the final heals included, that come before event `end`. */
 export function scriptOf(history: History, concurrency: number, end: number): ScriptedCall[] {
   const script: ScriptedCall[] = [];
+  // The prober sends its own calls again.
+  const probes = invocationsOfProbes(history);
   for (const { index, type, time, process, f, key, value } of history.events) {
-    if (type !== "invoke" || index >= end || (process === NEMESIS && f === UNMET)) continue;
+    if (type !== "invoke" || index >= end || probes.has(index) || (process === NEMESIS && f === UNMET))
+      continue;
     // The calls from here on adapt to the run, and a conclusion makes them again.
     if (process === NEMESIS && f === AWAIT_MAJORITY)
       return [...script, { at: time / SECOND, f: CONCLUDE, value: null }];
@@ -39,12 +43,13 @@ export function scriptOf(history: History, concurrency: number, end: number): Sc
 /** For each call of a plan's script, the client's operation that it became in a run of the plan, if any. */
 export function operationsOf(
   { script = [], concurrency }: Plan,
-  { client }: History,
+  history: History,
 ): (Operation | undefined)[] {
   const became = new Map<ScriptedCall, Operation | undefined>();
   // A thread runs its calls in order. This holds the remaining operations of each thread, the last first.
   const left = Array.from({ length: concurrency }, (): Operation[] => []);
-  for (const operation of client.toReversed()) left[operation.process % concurrency]?.push(operation);
+  for (const operation of workloadOperations(history).toReversed())
+    left[operation.process % concurrency]?.push(operation);
   for (const call of joined([script]))
     if (call.thread !== undefined) became.set(call, left[call.thread]?.pop());
   return script.map((call) => became.get(call));

@@ -1,6 +1,7 @@
 /** What the steps of a script and the entries of a schedule add to the scope of a run. */
 
 import { faultCall } from "../history/fault-call.ts";
+import { isProbed } from "../plan/measured.ts";
 import { type Plan, type PlanInput, type ScriptedCall, statedSteps } from "../plan.ts";
 import { ineffectiveFaults, type MissedStep } from "../result.ts";
 import type { Omission, Scope } from "../scope.ts";
@@ -97,7 +98,7 @@ function missedStep(what: string, why: string): Omission {
 function shortened(plan: Plan, position: number): Omission[] {
   const { at = 0, fault, duration = 0 } = plan.faultSchedule?.[position] ?? {};
   // A load that awaits the end of an outage goes on for as long as the fault causes that outage.
-  if ((plan.availability.awaits ?? plan.availability.outage) !== undefined) return [];
+  if (isProbed(plan)) return [];
   if (at + duration <= plan.duration + 1e-9) return [];
   const why = `the load lasts ${plan.duration} s, and faults are healed after it`;
   return [{ what: `the whole ${duration} s of the ${fault} at ${at} s`, why, remedy: "Raise `duration`." }];

@@ -1,7 +1,9 @@
 /** Masks the parts of a run. Their structure and their verdicts stay as they are. */
+
 import { withClusterNodes } from "../history/cluster-nodes.ts";
 import { History } from "../history/history.ts";
 import type { Op } from "../history/op.ts";
+import { withProbes } from "../history/probe-records.ts";
 import { MASK, type Secrets, type TextChange, withTexts } from "./secrets.ts";
 
 /** The fields that programs read. A password such as "invalid" must not change them. */
@@ -48,7 +50,8 @@ export function withMaskedError(event: Op, secrets: Secrets): Op {
 export function withEvents(history: History, change: (event: Op) => Op): History {
   const events = history.events.map(change);
   if (events.every((event, i) => event === history.events[i])) return history;
-  const changed = withClusterNodes(new History(events), history.columns.clusterNodes);
+  const { clusterNodes, probes } = history.columns;
+  const changed = withProbes(withClusterNodes(new History(events), clusterNodes), probes);
   return history.columns.unfinished ? changed.unfinished() : changed;
 }
 

@@ -1,7 +1,11 @@
 import { expect, it } from "vitest";
+import type { History } from "../history/history.ts";
 import { CLIENTS } from "../plan/regions.ts";
 import { historyOf, killed, steady } from "./testing/model-server.ts";
-import { timelineOf } from "./timeline.ts";
+import { trafficOf } from "./traffic.ts";
+
+const symptomsIn = (history: History) =>
+  new Set(trafficOf(history).tracks.flatMap(({ misses }) => misses.map(({ symptom }) => symptom)));
 
 const spanOf = (fault: string, did: object): never =>
   [
@@ -24,7 +28,8 @@ it.each(Object.keys(FAULTS).flatMap((fault) => ERRORS.map((response) => [fault, 
   "takes no error during a %s of the node for a response: %j",
   (fault, response) => {
     const history = historyOf(steady(8, 0.05), ({ at }) => (at > 2 && at < 5 ? response : {}), FAULTS[fault]);
-    expect((timelineOf(history).longestOutage?.least ?? 0) / 1e9).toBeCloseTo(3, 0);
+    expect(symptomsIn(history)).not.toContain("refused");
+    expect(symptomsIn(history).size).toBe(1);
   },
 );
 
@@ -34,7 +39,7 @@ it("keeps the refusals of a client that asks other nodes while its own is down",
     ({ at, f }) => (f === "write" && at > 2 && at < 5 ? { error: "conflict" } : {}),
     FAULTS.kill,
   );
-  expect(timelineOf(history).outages).toEqual([]);
+  expect(symptomsIn(history)).toEqual(new Set(["refused"]));
 });
 
 it("keeps the refusals of a node whose connections are refused only to other nodes", () => {
@@ -44,5 +49,5 @@ it("keeps the refusals of a node whose connections are refused only to other nod
     ({ at }) => (at > 2 && at < 5 ? { error: "conflict" } : {}),
     fault,
   );
-  expect(timelineOf(history).outages).toEqual([]);
+  expect(symptomsIn(history)).toEqual(new Set(["refused"]));
 });

@@ -4,7 +4,7 @@
  * exited by itself, so the runner applies this rule to such nodes as it records (core/runner/faults/exited-nodes.ts).
  */
 import { haltsNodes } from "../fault.ts";
-import { type FaultSpan, faultSpans, fields } from "../history/fault-spans.ts";
+import { type FaultSpan, fields, injectedIn } from "../history/fault-spans.ts";
 import { groupBy } from "../history/group.ts";
 import type { History, Operation } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
@@ -33,10 +33,7 @@ export function withAbsences(tracks: Track[], history: History, faults: readonly
 /** The same for some `operations` of a history: each such error says that there was no connection. */
 export function withAbsentErrors(operations: readonly Operation[], history: History): readonly Operation[] {
   if (!operations.some(failsLikeResponse)) return operations;
-  const isAbsent = absenceIn(
-    history,
-    faultSpans(history).filter(({ refused }) => refused === undefined),
-  );
+  const isAbsent = absenceIn(history, injectedIn(history));
   return operations.map((operation) => {
     const { askedNode: node = "", invokeTime: sent, completeTime: ended, error = "" } = operation;
     return failsLikeResponse(operation) && isAbsent({ node, sent, ended })

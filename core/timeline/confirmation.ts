@@ -11,8 +11,8 @@ import type { Json, Nanos, NodeId } from "../history/op.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
 import type { Period } from "./periods.ts";
 import { isPlain } from "./symptoms.ts";
-import { timelineOf } from "./timeline.ts";
 import { latestOf, nodeGapsOf } from "./tracks.ts";
+import { trafficOf } from "./traffic.ts";
 
 /** A cluster may take so long to get over a fault that has been healed. */
 export const AFTERMATH: Nanos = 5 * SECOND;
@@ -119,7 +119,7 @@ function longestWithoutFault(stalls: readonly Stall[], history: History): Nanos 
 
 /** The times for which a node that had served some kind of operation stopped doing so. */
 function stallsIn(history: History): Stall[] {
-  return timelineOf(history)
+  return trafficOf(history)
     .tracks.flatMap(({ servedBy, misses }) =>
       nodeGapsOf({ servedBy, misses: misses.filter(({ symptom }) => isPlain(symptom)) }),
     )

@@ -49,17 +49,16 @@ export function withoutHabits(
     const longest = habits.reduce((most, { sent, ended }) => Math.max(most, ended - sent), 0);
     // A prompt kind has nothing to wait for on purpose, so a habit excuses only waits like its own.
     const excused = isPrompt ? JITTER * longest : Infinity;
-    const [misses, waits]: [Miss[], Miss[]] = [[], []];
+    const misses: Miss[] = [];
     for (const miss of track.misses) {
-      if (isBlocking && isWaiting(miss) && miss.ended - miss.sent <= excused && !isStalled(miss))
-        waits.push(miss);
-      else if (isPlain(miss.symptom)) misses.push(miss);
+      if (isBlocking && isWaiting(miss) && miss.ended - miss.sent <= excused && !isStalled(miss)) continue;
+      if (isPlain(miss.symptom)) misses.push(miss);
       // A client has refused such a call by itself, as when it releases a lock that it does not hold.
       else if (miss.ended === miss.sent) continue;
       else if (ofNodes.has(miss.error) || stopped.has(miss)) misses.push({ ...miss, symptom: "unavailable" });
       else misses.push(everyday.has(miss.error) ? { ...miss, symptom: "refused" } : miss);
     }
-    return withRefusalsServed({ ...track, misses, ...(isBlocking && { habit: { longest, waits } }) });
+    return withRefusalsServed({ ...track, misses });
   });
 }
 

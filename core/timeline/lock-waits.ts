@@ -28,7 +28,6 @@ export function withoutLockWaits(track: Track, history: History): Track {
   return {
     ...track,
     misses: shorten(track.misses, patienceFor(track.latency)).sort((a, b) => a.seen - b.seen),
-    late: shorten(track.late, track.tail).sort((a, b) => a.sent - b.sent),
   };
 }
 

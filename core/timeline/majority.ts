@@ -56,16 +56,8 @@ export function periodsWithoutMajority(
   );
 }
 
-/** When these faults, of whatever kind, had spared no majority. */
-export function periodsOfMajorityHit(history: History, faults: readonly FaultSpan[]): Period[] {
-  return periodsWithoutMajority(
-    history,
-    faults.map((fault) => (fault.cut.length > 0 ? fault : { ...fault, effect: "down" })),
-  );
-}
-
 /** All nodes of the services that clients have asked. */
-export function askedWithPeers(history: History): NodeId[] {
+function askedWithPeers(history: History): NodeId[] {
   const services = new Set(history.columns.nodes.map(serviceOf));
   return clusterNodesOf(history).filter((node) => services.has(serviceOf(node)));
 }

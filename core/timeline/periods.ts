@@ -76,6 +76,13 @@ export function union(periods: readonly Period[]): Period[] {
   return merged;
 }
 
+/** The parts of these periods that lie within `other`. */
+export function overlapWith(periods: readonly Period[], other: Period): Period[] {
+  return periods
+    .map(({ from, until }) => ({ from: Math.max(from, other.from), until: Math.min(until, other.until) }))
+    .filter(({ from, until }) => from < until);
+}
+
 /** The total length of periods that do not overlap. */
 export function lengthOf(periods: readonly Period[]): Nanos {
   return periods.reduce((sum, { from, until }) => sum + until - from, 0);

@@ -6,7 +6,6 @@ import { type Columns, NONE } from "../history/columns.ts";
 import { listIn } from "../history/group.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
-import { atRank } from "../statistics/rank.ts";
 import { lowerMedian } from "../statistics.ts";
 import { HANG, patienceFor, STALL } from "./hang.ts";
 import { Moments, type Period, periodAt } from "./periods.ts";
@@ -35,10 +34,6 @@ export interface Track {
   readonly f: string;
   /** Its median latency without faults. */
   readonly latency: Nanos;
-  /** The latency that few of its requests exceed without faults. */
-  readonly tail: Nanos;
-  /** The mean time between its requests in the load. */
-  readonly interval: Nanos;
   /** When its requests succeeded, also after the load. */
   readonly succeeded: Moments;
   /** When they succeeded, or were refused for what they asked. */
@@ -49,10 +44,6 @@ export interface Track {
   readonly isServedByAll: boolean;
   /** In the order of `seen`. */
   readonly misses: readonly Miss[];
-  /** Set if the kind blocks on purpose: its longest wait without faults, and the waits that are no misses for that reason. */
-  readonly habit?: { readonly longest: Nanos; readonly waits: readonly Miss[] };
-  /** If the kind is slow, the successes that took longer than `tail` but did not hang, in the order of `sent`. */
-  readonly late: readonly Miss[];
 }
 
 /** The time between two successes, with the requests that were not served in it. */
@@ -62,8 +53,6 @@ export interface Gap extends Period {
 
 /** A request that is served takes up to so many times the median latency. */
 export const JITTER = 2;
-/** The share of the requests that a kind's `tail` covers. */
-export const TAIL = 0.9;
 const LATENCY_SAMPLES = { least: 10, most: 1_000 };
 /** So many successes in a row do not happen by chance in a store whose nodes refuse what they do not own. */
 const SIDE_BY_SIDE = 12;
@@ -82,33 +71,24 @@ export function tracksOf(
   const latencies = kinds.map((rows) => {
     const usual = usualLatency(columns, rows, load, calm);
     const f = columns.functions[columns.f[rows[0] as number] as number] as string;
-    if (usual === undefined || usual.latency <= HANG.least || !prompt.includes(f)) return usual;
+    if (usual === undefined || usual <= HANG.least || !prompt.includes(f)) return usual;
     // If most requests fall into stalls, their median is the length of a stall, and would hide them all.
     const others = outsideStalls(columns, rows);
     const well = others.length >= LATENCY_SAMPLES.least ? usualLatency(columns, others, load, calm) : usual;
-    return well !== undefined && usual.latency > patienceFor(well.latency) ? well : usual;
+    return well !== undefined && usual > patienceFor(well) ? well : usual;
   });
-  const ofOthers = lowerMedian(latencies.flatMap((usual) => usual?.latency ?? [])) || 0;
-  const assumed = { latency: ofOthers, tail: JITTER * ofOthers };
-  return kinds.map((rows, i) => trackOf(history, rows, load, latencies[i] ?? assumed));
+  const ofOthers = lowerMedian(latencies.flatMap((usual) => usual ?? [])) || 0;
+  return kinds.map((rows, i) => trackOf(history, rows, load, latencies[i] ?? ofOthers));
 }
 
-type Usual = Pick<Track, "latency" | "tail">;
-
-function trackOf(
-  history: History,
-  rows: readonly number[],
-  load: readonly Period[],
-  { latency, tail }: Usual,
-): Track {
+function trackOf(history: History, rows: readonly number[], load: readonly Period[], latency: Nanos): Track {
   const { columns } = history;
   const { invokeTime, completeTime, completeIndex, type } = columns;
   const [slack, patience] = [JITTER * latency, patienceFor(latency)];
   const symptomAt = symptomsOf(columns);
-  const [served, misses, late] = [[] as Nanos[], [] as Miss[], [] as Miss[]];
+  const [served, misses] = [[] as Nanos[], [] as Miss[]];
   const servedBy = new Map<NodeId, Nanos[]>();
   const turns = new Turns();
-  let [count, lastSent] = [0, 0];
   for (const row of rows) {
     const node = columns.nodes[columns.invokeNode[row] as number] ?? "";
     const isOk = type[row] === 0;
@@ -121,18 +101,15 @@ function trackOf(
       own.push(ended);
     }
     if (periodAt(load, sent) === undefined) continue;
-    count++;
-    lastSent = sent;
     turns.note(node, isOk);
     // In a run that was cut short, an open request may only be waiting its turn, as for a lock.
     if (isOpen && columns.unfinished) continue;
-    const isInTime = (isOk || isOpen) && ended - sent <= patience;
-    if (isInTime && !(isOk && isSlow(latency) && ended - sent > tail)) continue;
+    if ((isOk || isOpen) && ended - sent <= patience) continue;
     const symptom = isOk ? "held" : isOpen ? "silent" : symptomAt(row);
     if (symptom === undefined) continue;
     const error = isOk || isOpen ? "" : (columns.errors[columns.error[row] as number] ?? "");
     const seen = Math.min(ended, sent + slack);
-    (isInTime ? late : misses).push({
+    misses.push({
       row,
       node,
       symptom,
@@ -148,20 +125,12 @@ function trackOf(
   return {
     f: columns.functions[columns.f[first] as number] as string,
     latency,
-    tail,
-    interval: count > 1 ? (lastSent - (invokeTime[first] as Nanos)) / (count - 1) : Infinity,
     succeeded,
     served: succeeded,
     servedBy: new Map([...servedBy].map(([node, times]) => [node, new Moments(times)])),
     isServedByAll: turns.hasHadAll,
     misses: misses.sort((a, b) => a.seen - b.seen),
-    late: late.sort((a, b) => a.sent - b.sent),
   };
-}
-
-/** Whether an outage can pass without any hanging request, although it would count in a faster system. */
-export function isSlow(latency: Nanos): boolean {
-  return patienceFor(latency) > HANG.least;
 }
 
 /** Looks for a long row of successes in which every node takes part. */
@@ -186,11 +155,11 @@ class Turns {
 
 /** If faults were always in force, their requests have to do. A few of those may all have hung, so they say nothing. */
 function usualLatency(
-  { type, process, invokeTime, completeTime }: Columns,
+  { type, invokeTime, completeTime }: Columns,
   rows: readonly number[],
   load: readonly Period[],
   calm: readonly Period[],
-): Usual | undefined {
+): Nanos | undefined {
   const successes = rows.filter((row) => type[row] === 0);
   const step = Math.ceil(successes.length / LATENCY_SAMPLES.most);
   const sample = successes.filter((row, i) => i % step === 0 && periodAt(load, invokeTime[row] as Nanos));
@@ -199,26 +168,15 @@ function usualLatency(
   );
   const sorted = (some: readonly number[]): Nanos[] =>
     some.map((row) => (completeTime[row] as Nanos) - (invokeTime[row] as Nanos)).sort((a, b) => a - b);
-  // The first request of a client may include a handshake, and many clients would make that the tail.
-  const firsts = new Map<unknown, number>();
-  for (const row of rows) if (!firsts.has(process[row])) firsts.set(process[row], row);
-  const tailOf = (some: readonly number[]): Nanos => {
-    const later = some.filter((row) => firsts.get(process[row]) !== row);
-    return atRank(sorted(later.length >= LATENCY_SAMPLES.least ? later : some), TAIL) as Nanos;
-  };
   const candidates = [undisturbed, sample.length >= LATENCY_SAMPLES.least ? sample : []].filter(
     ({ length }) => length > 0,
   );
   if (candidates.length === 0) return undefined;
-  const latency = Math.min(...candidates.map((some) => lowerMedian(sorted(some))));
-  return { latency, tail: Math.max(latency, Math.min(...candidates.map(tailOf))) };
+  return Math.min(...candidates.map((some) => lowerMedian(sorted(some))));
 }
 
 /** The successes that were not sent in a stall, or in the time between the last success and that stall. */
-export function outsideStalls(
-  { type, invokeTime, completeTime }: Columns,
-  rows: readonly number[],
-): number[] {
+function outsideStalls({ type, invokeTime, completeTime }: Columns, rows: readonly number[]): number[] {
   const successes = rows.filter((row) => type[row] === 0);
   const served = new Moments(successes.map((row) => completeTime[row] as Nanos));
   const nextSuccess = (row: number): Nanos => served.gapAt(invokeTime[row] as Nanos).until;
@@ -276,12 +234,6 @@ function gapWith(served: Moments, miss: Miss): Gap {
 /** The latest of one of the times of these requests. */
 export function latestOf(misses: readonly Miss[], time: "sent" | "proven" | "ended"): Nanos {
   return misses.reduce((latest, miss) => Math.max(latest, miss[time]), -Infinity);
-}
-
-/** A kind that never succeeds may be the workload's mistake, so it has no outage, unless no kind ever succeeds. */
-export function workingAmong(tracks: readonly Track[]): readonly Track[] {
-  const working = tracks.filter(({ succeeded }) => succeeded.size > 0);
-  return working.length > 0 ? working : tracks;
 }
 
 /** Whether any of these kinds was served between the two times. */

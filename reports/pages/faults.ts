@@ -4,8 +4,7 @@ import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { type FaultSummary, injectionsOf, type NodeEnd } from "../../core/result.ts";
 import { unconfirmedIn } from "../../core/timeline/confirmation.ts";
-import { type Duration, isPrecise, shownAtLeast } from "../../core/timeline/outages.ts";
-import { timelineOf } from "../../core/timeline/timeline.ts";
+import { gapsIn, outagesByFaults, recoveriesIn, type Wait } from "../../core/timeline/gaps.ts";
 import { describeSpan, faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
 import { at, lasting } from "../html/format.ts";
@@ -13,6 +12,9 @@ import { type Html, html, shortened, shown } from "../html/html.ts";
 import { type Panel, panel, table } from "../html/section.ts";
 
 const MOST_ROWS = 200;
+const OF_PROBES =
+  "Outage: the longest gap between two successful probes of one kind, from the start of the fault until the next fault. Recovery: the time from the end of the fault until every node had served each kind of probe, unless another fault was in force.";
+const WITHOUT_PROBES = "To measure the outage of each fault, set probeInterval.";
 
 export function faultsPanel(run: FinishedRun, scene: Scene, colourOf: (fault: string) => string): Panel {
   const { faults = [], nodeEnds = [] } = run.result ?? {};
@@ -69,31 +71,24 @@ function evidence(spans: readonly FaultSpan[], summary: FaultSummary, healed: bo
 
 function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | undefined {
   if (spans.length === 0) return undefined;
-  const timeline = timelineOf(history);
-  const injected = spans.filter(({ refused }) => refused === undefined);
+  const { probes } = history.columns;
+  const injected = spans.filter(({ refused }) => refused === undefined).sort((a, b) => a.from - b.from);
+  const columns = probes ? [outagesByFaults(gapsIn(probes), injected), recoveriesIn(probes, injected)] : [];
   const unconfirmed = unconfirmedIn(history, spans);
   const costsOf = (span: FaultSpan): Html[] =>
-    (span.refused === undefined
-      ? [timeline.outageOf(span), timeline.recoveryOf(span, injected)]
-      : [undefined, undefined]
-    ).map((duration) => html`<td class="num">${duration && describeDuration(duration)}</td>`);
+    columns.map((all) => html`<td class="num">${describeWait(all.find(({ fault }) => fault === span))}</td>`);
   const rows = spans
     .slice(0, MOST_ROWS)
     .map(
       (span) =>
         html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${unconfirmed.has(span.index) ? "unconfirmed" : (span.hits ?? "")}</td>${costsOf(span)}</tr>`,
     );
-  const numbers = ["Effects", "Outage", "Recovery"].map((name) => ({ numbers: name }));
-  return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">Outage: the longest time during the fault in which no node served some kind of operation. Recovery: the time from the end of the fault until every node served every kind, unless another fault was in force. Bounds follow in brackets where too few requests were sent to know the length well.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;
+  const numbers = ["Effects", ...(probes ? ["Outage", "Recovery"] : [])].map((name) => ({ numbers: name }));
+  return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">${probes ? OF_PROBES : WITHOUT_PROBES}</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;
 }
 
-function describeDuration(duration: Duration): string {
-  const { length, least, most, isOpen } = duration;
-  if (length === 0) return isPrecise(duration) ? "none" : "none seen";
-  if (isOpen) return least > 0 ? `at least ${lasting(shownAtLeast(duration))}` : "length unknown";
-  return isPrecise(duration)
-    ? lasting(length)
-    : `${lasting(length)} (${least > 0 ? lasting(least) : 0} to ${lasting(most)})`;
+function describeWait(wait: Wait | undefined): string | undefined {
+  return wait && `${wait.isUnfinished ? "at least " : ""}${lasting(wait.until - wait.from)}`;
 }
 
 function exitTable(ends: readonly NodeEnd[]): Html | undefined {

@@ -27,5 +27,12 @@ it.each([
   [["stats", "sum($&) is 0"], 'No violation found ("sum($&) is 0"); no faults injected.'],
   [["stats"], "No violation found; no faults injected."],
 ])("replaces the checkers %j in a stored summary", (names, expected) => {
-  expect(summaryOf(failedAtBoot(names.map((name) => verdict(name))).result)).toBe(expected);
+  expect(
+    summaryOf(
+      failedAtBoot(
+        {} as never,
+        names.map((name) => verdict(name)),
+      ).result,
+    ),
+  ).toBe(expected);
 });

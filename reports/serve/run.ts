@@ -27,6 +27,8 @@ export interface RunDetails {
 const PARTS = new Map([
   ["plan.json", "the plan"],
   ["history.jsonl", "the journal: the invocations and completions of clients and the nemesis"],
+  ["probes.jsonl", "the probes that measured outages"],
+  ["requests.jsonl", "the requests, and when each was due"],
   ["trace.jsonl", "the nodes' internal events"],
   ["messages.jsonl", "messages between hosts"],
   ["files.jsonl", "file operations of guests"],

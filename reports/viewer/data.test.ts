@@ -18,7 +18,6 @@ import {
 } from "../browser/viewer/model.ts";
 import { describeMatches, passing } from "../browser/viewer/search.ts";
 import { viewOf } from "../browser/viewer/view.ts";
-import { runTiles } from "../pages/figures.ts";
 import { viewerData } from "./data.ts";
 
 const history = parseHistory(`
@@ -148,8 +147,6 @@ it("knows that the requests of a steady load may have waited before they were se
   const steady = { ...run, plan: parsePlan({ arrivalProcess: "steady" }) };
   const own = viewerData({ run: steady, scene, faults: [] }, (_, make) => make());
   expect([data.isScheduled, own.isScheduled]).toEqual([false, true]);
-  const tiles = [run, steady].map((each) => runTiles(each, scene, true).text);
-  expect(tiles.map((each) => each.includes("after sending"))).toEqual([false, true]);
 });
 
 it.each([

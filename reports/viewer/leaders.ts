@@ -3,7 +3,7 @@ import { groupBy } from "../../core/history/group.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { serviceOf } from "../../core/timeline/majority.ts";
-import { timelineOf } from "../../core/timeline/timeline.ts";
+import { loadPeriods } from "../../core/timeline/periods.ts";
 import { type Leadership, type Overlap, overlapsOf } from "../explain/leadership.ts";
 import type { Scene } from "../explain/scene.ts";
 
@@ -24,7 +24,7 @@ export function successionsIn(
     if (older.term > 0 && (older.term === newer.term || older.from > newer.from)) return true;
     if (spans.some((fault) => fault.from <= from && fault.until + HANDOVER >= from)) return false;
     // After the load, Faultline's own tests cut leaders off.
-    return from < (timelineOf(history).load[0]?.until ?? Infinity);
+    return from < (loadPeriods(history)[0]?.until ?? Infinity);
   };
   return groups.some((group) => overlapsOf(group).some(isSideBySide)) ? [] : groups;
 }

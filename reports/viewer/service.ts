@@ -1,9 +1,9 @@
 /** What the plots of requests and of latency need to know of the whole history. Times are in microseconds. */
 
 import type { History } from "../../core/history/history.ts";
-import type { Period } from "../../core/timeline/periods.ts";
-import { summaryOfOutage } from "../../core/timeline/summary.ts";
-import { timelineOf } from "../../core/timeline/timeline.ts";
+import { longGapsIn } from "../../core/timeline/gaps.ts";
+import { summaryOfGap, unavoidableParts } from "../../core/timeline/longest-outage.ts";
+import { overlapWith, type Period } from "../../core/timeline/periods.ts";
 import { micros } from "../html/format.ts";
 import { visible } from "../html/html.ts";
 import { describeOutage, lengthOfOutage } from "../longest-outage.ts";
@@ -42,6 +42,7 @@ interface ServiceOutage extends Period {
 }
 
 const MOST_SUMMARIZED_KINDS = 8;
+const MOST_OUTAGES = 200;
 const COLUMNS = 500;
 
 /** Undefined if no operation completed. The axis ends at `end`. */
@@ -96,16 +97,22 @@ function levelsOf(
 }
 
 function outagesOf(history: History): ServiceOutage[] {
-  const timeline = timelineOf(history);
+  // Most outages leave a gap in both kinds of probe, and the longer gap stands for both.
+  const longestFirst = longGapsIn(history.columns.probes ?? [])
+    .sort((a, b) => b.until - b.from - (a.until - a.from))
+    .slice(0, MOST_OUTAGES);
+  const outages = longestFirst
+    .filter((gap, i) => overlapWith(longestFirst.slice(0, i), gap).length === 0)
+    .sort((a, b) => a.from - b.from);
   const inMicros = ({ from, until }: Period): Period => ({ from: micros(from), until: micros(until) });
-  return timeline.outages.map((outage) => {
-    const summary = summaryOfOutage(timeline, outage);
-    const of = outage.f === undefined ? "" : ` of some operations, such as ${visible(outage.f)}`;
+  return outages.map((outage) => {
+    const summary = summaryOfGap(history, outage);
+    const of = summary.f === undefined ? "" : ` of some operations, such as ${visible(summary.f)}`;
     return {
       ...inMicros(outage),
       label: `outage, ${lengthOfOutage(summary)}`,
       text: `Outage${of}: ${describeOutage(summary)}`,
-      unavoidable: timeline.unavoidableParts(outage).map(inMicros),
+      unavoidable: unavoidableParts(history, outage).map(inMicros),
     };
   });
 }

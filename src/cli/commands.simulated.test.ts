@@ -106,7 +106,7 @@ describe("a run", () => {
   it("says valid or vacuous by its exit code, with the seed that repeats it", () => {
     const { code, out } = shared(clean);
     expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^VALID/) });
-    expect(out).toMatch(/^ {2}Seed +Operations +Succeeded +Virtual time +Longest outage$/m);
+    expect(out).toMatch(/^ {2}Seed +Operations +Succeeded +Virtual time +Longest time without a write$/m);
     expect(out).toMatch(/^ {2}1 +\d+ +\d+ +[\d.]+ s /m);
     expect(existsSync(join(home, /report: (\S+)/.exec(out)?.[1] ?? "none"))).toBe(true);
     // Over before the first fault: it proves less than it claims.

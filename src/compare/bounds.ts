@@ -1,4 +1,4 @@
-/** The figures of a comparison that are only bounds, such as a rough outage, or a latency that has reached the timeout. */
+/** The figures of a comparison that are only bounds, such as an unfinished outage, or a latency that has reached the timeout. */
 import { hasWidth } from "../metrics/statistics/paired.ts";
 import { fixed, rounded } from "../metrics/words.ts";
 import type { Difference } from "./comparison.ts";

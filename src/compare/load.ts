@@ -1,19 +1,17 @@
 /** How a run's clients fared, as figures with bounds that hold although operations close in time fare alike. */
 
-import type { Nanos } from "../../core/history/op.ts";
-import { endOfLoad, type FinishedRun } from "../../core/result/finished-run.ts";
+import { groupBy } from "../../core/history/group.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
+import type { RequestRecord } from "../../core/result/requests.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
-import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { rankOf } from "../../core/statistics/rank.ts";
 import { type Interval, meanOf, median, resampled, sumOf } from "../../core/statistics.ts";
-import { deadConnectionsIn } from "../../core/timeline/dead-connections.ts";
-import { handshakesIn, ranked, timesOf } from "../../core/timeline/latency.ts";
-import { hasResult, isAcceptedWait, isRequest, timedAmong } from "../../core/timeline/requests.ts";
-import { timelineOf } from "../../core/timeline/timeline.ts";
-import { Measured } from "../metrics/measured.ts";
-import { outagesOfFaults } from "../metrics/measurements.ts";
+import { nanosOf } from "../../core/timeline/gaps.ts";
+import { latencyOf, timedAmong } from "../../core/timeline/load-requests.ts";
+import { MeasuredRun } from "../metrics/measured-run.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
-import { provenLength } from "../metrics/rough-outages.ts";
+import { failoversIn, outagesOfFaults, secondsOf } from "../metrics/outages.ts";
+import { unservedAmong } from "../metrics/served.ts";
 import { fewestRequests } from "../metrics/statistics/percentile.ts";
 import { COMPARED, type ComparedMetric } from "../metrics/table.ts";
 import { movement } from "../metrics/words.ts";
@@ -33,9 +31,10 @@ export const SUCCEEDED = "operations that succeeded, %";
 const FEWEST_BLOCKS = 5;
 
 interface Load {
-  readonly succeeded: readonly number[];
+  /** By stretch, without the requests that lost a race. */
+  readonly unserved: readonly number[];
   readonly asked: readonly number[];
-  /** The fastest first, in milliseconds, and the stretch of each. */
+  /** The fastest first, in milliseconds, and the stretch of each. An unserved request has the timeout. */
   readonly latencies: readonly { readonly ms: number; readonly stretch: number }[];
 }
 
@@ -45,6 +44,8 @@ const all: Stretches = Array.from({ length: STRETCHES }, (_, i) => i);
 /** One figure of one run. Its `blocks` are nearly independent: the stretches of the load, or the effects of faults. */
 export interface Observed {
   readonly blocks: readonly number[];
+  /** The run's own figure, if the blocks are only a sample of its requests. */
+  readonly value?: number;
   /** Set for a percentile that the run has too few requests to bound. */
   readonly lacksRequests?: boolean;
   /** Set if the blocks give only a lower bound: by how much the true figure may be higher. */
@@ -66,35 +67,12 @@ export function compareLoad(a: FinishedRun, b: FinishedRun): readonly Difference
     if (figure.percentile) return { ...row, ...timedOutIn((side) => Number(hasTimedOut(side))) };
     if (figure.name !== "unserved") return row;
     return {
-      ...withoutDeadConnections(row, figure, a, b),
+      ...row,
       name: SUCCEEDED,
       a: restOf(row.a),
       b: restOf(row.b),
     };
   });
-}
-
-/** Idle clients that find their connections dead have failed, but that makes neither system worse. */
-function withoutDeadConnections(
-  row: Difference,
-  figure: ComparedMetric,
-  a: FinishedRun,
-  b: FinishedRun,
-): Difference {
-  const deadIn = ({ history }: FinishedRun): ReadonlyMap<number, unknown> => {
-    const { tracks, faults } = timelineOf(history);
-    return deadConnectionsIn(tracks, history, faults);
-  };
-  const [ofA, ofB] = [deadIn(a), deadIn(b)];
-  if (ofA.size + ofB.size === 0) return row;
-  const { standing } = compareObserved(figure, unservedIn(loadOf(a, ofA)), unservedIn(loadOf(b, ofB)));
-  if (standing === row.standing) return row;
-  const doubt = `the share of operations that succeeded depends on idle clients that found their connections dead after a power loss (${ofA.size} in A, ${ofB.size} in B)`;
-  return { ...row, standing: "same", doubt };
-}
-
-function unservedIn(load: Load): Observed {
-  return { blocks: all, figureOf: (stretches) => 100 - availability(load, stretches) };
 }
 
 export function compareObserved(figure: ComparedMetric, a: Observed, b: Observed): Difference {
@@ -103,8 +81,10 @@ export function compareObserved(figure: ComparedMetric, a: Observed, b: Observed
   const isFew = ({ blocks, lacksRequests = false }: Observed): boolean =>
     lacksRequests || blocks.length < FEWEST_BLOCKS;
   const alone = (side: Observed): Interval | "" => {
-    if (!isFew(side)) return resampled([side.blocks], ([blocks = []]) => side.figureOf(blocks), random);
-    return side.blocks.length === 0 ? "" : { value: side.figureOf(side.blocks), low: 0, high: Infinity };
+    if (side.blocks.length === 0) return "";
+    const value = side.value ?? side.figureOf(side.blocks);
+    if (isFew(side)) return { value, low: 0, high: Infinity };
+    return { ...resampled([side.blocks], ([blocks = []]) => side.figureOf(blocks), random), value };
   };
   const [x, y] = [alone(a), alone(b)];
   const mostOf = (side: "a" | "b"): number | undefined => {
@@ -130,7 +110,7 @@ export function compareObserved(figure: ComparedMetric, a: Observed, b: Observed
   if (row.bounds) {
     const most = mostOf("b") ?? y.value;
     const isAlike = x.value === y.value && a.gap === b.gap;
-    const doubt = `the ${noun} may be higher in B, but the requests gave only bounds for it`;
+    const doubt = `the ${noun} may be higher in B, but it is unfinished`;
     return { ...row, standing: "same", ...(!isAlike && isMuchHigher(figure, x.value, most) && { doubt }) };
   }
   const doubt = `the ${noun} ${movement(x.value, y.value, unit)}, but two runs cannot prove that B is worse`;
@@ -138,31 +118,31 @@ export function compareObserved(figure: ComparedMetric, a: Observed, b: Observed
 }
 
 /** A metric without blocks of its own is a single value, which proves no difference. */
-function observedIn(run: FinishedRun): (metric: ComparedMetric) => Observed {
-  const load = loadOf(run);
-  const measured = run.result && new Measured({ ...run, result: run.result });
+function observedIn({ result, ...run }: FinishedRun): (metric: ComparedMetric) => Observed {
+  if (result === undefined) return () => ({ blocks: [], figureOf: median });
+  const measured = new MeasuredRun({ ...run, result });
+  const { figures } = measured.figures(COMPARED.map(({ name }) => name));
+  const load = loadOf(measured);
   const inBlocks: { readonly [metric: string]: Observed } = {
-    failover: {
-      blocks: measured?.finishedFailovers.map(provenLength) ?? [],
-      figureOf: (lengths) => median(lengths) / SECOND,
-    },
-    outage: {
-      blocks: measured ? outagesOfFaults(measured).map(provenLength) : [],
-      figureOf: (lengths) => (meanOf(lengths) ?? 0) / SECOND,
-    },
+    failover: { blocks: failoversIn(measured).map(secondsOf), figureOf: median },
+    outage: { blocks: outagesOfFaults(measured).map(secondsOf), figureOf: (lengths) => meanOf(lengths) ?? 0 },
+    unserved: { blocks: all, figureOf: (stretches) => unservedIn(load, stretches) },
   };
   return ({ name, percentile }) => {
+    const figure = figures[name];
+    if (figure === undefined) return { blocks: [], figureOf: median };
+    const { value, isUnfinished } = figure;
     if (percentile)
       return {
         blocks: all,
+        value,
         lacksRequests: load.latencies.length < fewestRequests(percentile),
         figureOf: (stretches) => latencyIn(load, stretches, percentile),
       };
-    if (name === "unserved") return unservedIn(load);
-    const sample = measured?.samples([name])[name];
     return {
-      ...(inBlocks[name] ?? { blocks: sample ? [sample.value] : [], figureOf: median }),
-      ...(sample?.isLowerBound && { gap: (sample.most ?? Infinity) - sample.value }),
+      ...(inBlocks[name] ?? { blocks: [value], figureOf: median }),
+      value,
+      ...(isUnfinished && { gap: Infinity }),
     };
   };
 }
@@ -173,33 +153,27 @@ function restOf(share: Difference["a"]): Difference["a"] {
   return { value: 100 - share.value, low: 100 - share.high, high: 100 - share.low };
 }
 
-/** Of the time in which clients worked and faults were injected; what comes after is the same in all runs. */
-function loadOf(run: FinishedRun, leftOut?: ReadonlyMap<number, unknown>): Load {
-  const { history } = run;
-  const end = endOfLoad(run) ?? (history.events.at(-1)?.time ?? 0) + 1;
-  const stretchAt = (time: Nanos): number => Math.floor((STRETCHES * time) / end);
-  const operations = history.client.filter(
-    ({ invokeTime, invokeIndex }) => invokeTime < end && !leftOut?.has(invokeIndex),
-  );
-  const [succeeded, asked] = [all.map(() => 0), all.map(() => 0)];
-  for (const request of operations.filter((each) => isRequest(each) || isAcceptedWait(each))) {
-    (asked[stretchAt(request.invokeTime)] as number)++;
-    if (hasResult(request) || isAcceptedWait(request)) (succeeded[stretchAt(request.invokeTime)] as number)++;
-  }
-  const handshakes = handshakesIn(operations, history.nemesis[0]?.time ?? Infinity);
-  const timed = timedAmong(operations).filter((each) => !handshakes.has(each));
-  const sorted = sumOf(succeeded) > 0 ? ranked(timesOf(timed)) : [];
+function loadOf({ requests, from, until, run }: MeasuredRun): Load {
+  const stretchOf = ({ due }: RequestRecord): number =>
+    Math.floor((STRETCHES * (nanosOf(due) - from)) / (until - from));
+  const counts = (some: readonly RequestRecord[]): number[] => {
+    const byStretch = groupBy(some, stretchOf);
+    return all.map((stretch) => byStretch.get(stretch)?.length ?? 0);
+  };
+  const sorted = timedAmong(requests).sort((a, b) => latencyOf(a) - latencyOf(b) || 0);
   const step = Math.max(1, sorted.length / KEPT);
   const latencies = Array.from({ length: Math.min(KEPT, sorted.length) }, (_, i) => {
-    const { latency, sent } = sorted[Math.floor(i * step)] as (typeof sorted)[number];
-    return { ms: latency / MILLISECOND, stretch: stretchAt(sent) };
+    const request = sorted[Math.floor(i * step)] as RequestRecord;
+    const ms = request.outcome === "served" ? latencyOf(request) : 1_000 * run.plan.timeout;
+    return { ms, stretch: stretchOf(request) };
   });
-  return { succeeded, asked, latencies };
+  const asked = counts(requests.filter(({ outcome }) => outcome !== "conflicted"));
+  return { unserved: counts(unservedAmong(requests)), asked, latencies };
 }
 
-function availability({ succeeded, asked }: Load, stretches: Stretches): number {
+function unservedIn({ unserved, asked }: Load, stretches: Stretches): number {
   const total = (counts: readonly number[]): number => sumOf(stretches.map((each) => counts[each] as number));
-  return (100 * total(succeeded)) / total(asked);
+  return (100 * total(unserved)) / total(asked);
 }
 
 function latencyIn({ latencies }: Load, stretches: Stretches, share: number): number {

@@ -14,7 +14,6 @@ import {
 } from "../campaign/suite/limits/decision.ts";
 import { omissionOf } from "../campaign/suite/limits/omission.ts";
 import { hasFigures } from "../campaign/suite/trial.ts";
-import { methodOf, type NamedWorkload } from "../metrics/methods.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { atMost, hasBounds, type Paired, paired, valuesOf } from "../metrics/statistics/pairs.ts";
@@ -45,7 +44,6 @@ const WEIGHTS = { open: 0.2, suspect: 2, failover: 6 };
 /** A test with its valid trials. A run that fails may end early, so its figures do not count. */
 interface Test {
   readonly id: string;
-  readonly workload: NamedWorkload | undefined;
   readonly isReal: boolean;
   readonly isFormer: boolean | undefined;
   readonly hasFaults: boolean;
@@ -92,10 +90,7 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
   const isSettled = isUntouched(a, b);
   const assessments = all.map((series): Assessment => {
     const { figure, isWhole } = series;
-    const isAlike = ({ workload }: Test): boolean =>
-      methodOf(figure.name, a.summary.methods, workload) ===
-      methodOf(figure.name, b.summary.methods, workload);
-    if (!series.tests.every(isAlike)) {
+    if (a.summary.methods?.[figure.name] !== b.summary.methods?.[figure.name]) {
       const doubt = `different releases of Faultline have measured ${subjectOf(series)} in different ways`;
       return isWhole
         ? {
@@ -152,7 +147,6 @@ function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
     return x && y && kind === "plan"
       ? {
           id,
-          workload: tested,
           isReal: place !== "simulated",
           isFormer,
           hasFaults: faults?.length !== 0,
@@ -213,7 +207,7 @@ function assessed(series: Series, rivals: number, rules: Rules, isSettled: boole
         : `${subject} is higher in ${sides.b}${amount}, and may exceed the limit of ${limit}%`;
     const ends = isRough ? [seen, changeIn(figure, atMost(pairs, "a", "b"), criteria).seen] : [];
     if (ends.some((each) => each.isSlower && each.ratio.value > bound))
-      return `${subject} may be higher in ${sides.b}, but some runs give only bounds for it`;
+      return `${subject} may be higher in ${sides.b}, but it is unfinished in some runs`;
     // A failover that outlasts its fault is not measured at all.
     const isRarer = 2 * inB.times * inA.tries < inA.times * inB.tries;
     if (isWhole && isRarer && (pValue(inB, inA) < RARE || (pairs.length === 0 && isRequired)))

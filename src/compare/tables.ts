@@ -152,7 +152,7 @@ export function intervalsOf(row: Titled, sides: Sides): string[] {
     const value = row[side];
     if (timedOutShare(row, side) > 0)
       return `${columnOf(sides[side])}: requests timed out, so their true latency is unknown`;
-    if (row.bounds?.[side]) return `${columnOf(sides[side])}: the requests gave only bounds`;
+    if (row.bounds?.[side]) return `${columnOf(sides[side])}: unfinished in some runs`;
     return typeof value === "object" && hasWidth(value)
       ? `${columnOf(sides[side])}: ${rounded(value.low)} to ${fixed(value.high, wordsOf(row).unit)} (95% confidence interval${provisoFor(row.seeds ?? 0)})`
       : [];

@@ -8,7 +8,6 @@ import { Conclusion } from "../campaign/tune/conclusion.ts";
 import type { Rated } from "../campaign/tune/rating/rated.ts";
 import { label } from "../campaign/tune/rating/standing.ts";
 import { isTimedOut } from "../campaign/tune/words.ts";
-import { methodOf, type NamedWorkload } from "../metrics/methods.ts";
 import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { type Pairable, paired } from "../metrics/statistics/pairs.ts";
@@ -37,7 +36,7 @@ interface Yardstick {
   readonly tests: number;
   readonly looksOnce: boolean;
   /** Whether both releases have measured a metric by the same method. */
-  hasOneMethod(metric: string, workload: NamedWorkload | undefined): boolean;
+  hasOneMethod(metric: string): boolean;
 }
 
 /** A goal that is worse by this factor leaves a doubt, however much its seeds vary. */
@@ -119,7 +118,7 @@ function yardstickOf(a: Tuning, b: Tuning): Yardstick {
     margin: b.study.margin,
     tests: Math.max(2, shared.length * goals.length),
     looksOnce: !a.study.addsSeeds && !b.study.addsSeeds,
-    hasOneMethod: (metric, workload) => methodOf(metric, x, workload) === methodOf(metric, y, workload),
+    hasOneMethod: (metric) => x?.[metric] === y?.[metric],
   };
 }
 
@@ -147,7 +146,7 @@ function upperBoundIn(rated: Rated | undefined, metric: string): number | undefi
   if (rated === undefined) return undefined;
   if (metric in rated.figures)
     return rated.lowerBounds?.includes(metric) ? (rated.upperBounds?.[metric] ?? Infinity) : undefined;
-  return rated.readings.some(({ samples }) => samples[metric]?.isLowerBound) ? Infinity : undefined;
+  return rated.readings.some(({ samples }) => samples[metric]?.isUnfinished) ? Infinity : undefined;
 }
 
 /** A row with bounds keeps its standing only if that holds for every value within them. */
@@ -174,7 +173,7 @@ function timedOutShare(rated: Rated | undefined, metric: string): number {
   if (rated === undefined || findMetric(metric)?.percentile === undefined) return 0;
   if (metric in rated.figures) return Number(isTimedOut(metric, rated));
   const all = rated.readings.flatMap(({ samples }) => samples[metric] ?? []);
-  return all.filter(({ isLowerBound }) => isLowerBound).length / Math.max(1, all.length);
+  return all.filter(({ isUnfinished }) => isUnfinished).length / Math.max(1, all.length);
 }
 
 function differences(
@@ -211,8 +210,7 @@ function differences(
         ...decisive,
       } as const;
       const isAlike =
-        yardstick.hasOneMethod(name.split(".")[0] ?? name, (b ?? a)?.plan) &&
-        (!metric?.ofRequests || areMeasuredAlike(a, b));
+        yardstick.hasOneMethod(name.split(".")[0] ?? name) && (!metric?.ofRequests || areMeasuredAlike(a, b));
       const proven = withinBounds(row, yardstick);
       return isAlike ? proven : acrossMethods(proven);
     });
@@ -358,29 +356,16 @@ function changeOf(
     tests,
     looksOnce,
     ignoresSmallDifferences: true,
-    ...criteriaFor(metric, b, a),
+    ...criteriaFor(metric),
   };
   const { verdict, ratio, confidence } = compare(pairs, criteria, shownRatio(metric, after, before));
   const change = Number.isNaN(ratio.value) ? {} : { change: { ratio, confidence, margin } };
   if (verdict !== "undecided") return { standing: verdict === "equivalent" ? "same" : verdict, ...change };
   const [least, most] = [Math.min(before.value, after.value), Math.max(before.value, after.value)];
-  const { alsoHolds: downtime, isMaximum } = criteria;
-  if (
-    downtime !== undefined &&
-    downtime > 1 + margin / 100 &&
-    after.value <= before.value * (1 + margin / 100)
-  )
-    return {
-      standing: "other",
-      ...change,
-      doubt: "more faults interrupt B than A, and B is down for longer in all",
-    };
   if (most <= least * (1 + margin / 100)) return { standing: "same", ...change };
   const standing: Standing = (after.value < before.value ? "less" : "more") === better ? "better" : "worse";
   // The interval of a maximum knows nothing of rare runs, so every seed has to agree with that interval.
-  const isOpposed = isMaximum
-    ? ratio.low <= 1 && ratio.high >= 1
-    : downtime !== undefined && downtime > 1 !== after.value > before.value;
+  const isOpposed = criteria.isMaximum && ratio.low <= 1 && ratio.high >= 1;
   if (areApart(before, after, pairs) && !isOpposed) return { standing, ...change };
   return {
     standing: "same",

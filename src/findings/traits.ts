@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { Ability } from "../../core/cluster.ts";
 import { type Fault, haltsNodes, takesShape } from "../../core/fault.ts";
 import { faultSpans, tookEffect } from "../../core/history/fault-spans.ts";
+import { workloadOperations } from "../../core/history/probe-records.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { takesDown } from "../../core/timeline/in-force.ts";
 import { type Outage, outagesOf } from "../../core/timeline/node-outages.ts";
@@ -75,7 +76,7 @@ export function traitsOf(run: Pick<Run, "history" | "trace" | "result">): Traits
         : []),
     ]),
     services: sorted(outages.flatMap(({ node }) => serviceOf(node) ?? [])),
-    functions: sorted(run.history.client.map(({ f }) => f)),
+    functions: sorted(workloadOperations(run.history).map(({ f }) => f)),
   };
 }
 

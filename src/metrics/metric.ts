@@ -1,35 +1,32 @@
 /** What a record in the table of metrics says. */
 
 import { z } from "zod";
+import type { RequestRecord } from "../../core/result/requests.ts";
 import type { Period } from "../../core/timeline/periods.ts";
-import type { Measured } from "./measured.ts";
-import type { Request } from "./requests.ts";
+import type { MeasuredRun } from "./measured-run.ts";
 
-/** What one run has measured of one metric. */
-export const Sample = z
+/** A sample as one number, which is how it is stored and shown. */
+export const Figure = z
   .object({
     value: z.number(),
+    /** Set if the run did not show an end, so that the true value is at least this. It can break a limit, but cannot keep one. */
+    isUnfinished: z.literal(true).exactOptional(),
     /** For a rate, how much was observed, in the unit that the rate is per. It says how much a rate of zero proves. */
     exposure: z.number().exactOptional(),
-    /** Set if no client was asking when an outage ended, so that the value may be far off. */
-    isRough: z.boolean().exactOptional(),
-    /** If the value is rough: what the requests prove, and the most that they allow, if there is an end. */
-    bounds: z.object({ least: z.number(), most: z.number().exactOptional() }).readonly().exactOptional(),
-    /** Set if the true value may be far higher: a latency at a timeout, an outage that did not end, or a throughput that is no capacity. */
-    isLowerBound: z.boolean().exactOptional(),
-    /** For a lower bound, a value that the true value does not exceed, if the run shows one. */
-    most: z.number().exactOptional(),
-    /** For a lower bound, what kept the run from seeing the true value, and the remedy. */
-    blindSpot: z.string().exactOptional(),
-    /** Set for a throughput if requests queued until they timed out, so that the system may have done far more work. */
-    isCongested: z.boolean().exactOptional(),
   })
   .readonly();
-export type Sample = z.infer<typeof Sample>;
+export type Figure = z.infer<typeof Figure>;
 
-/** The sample with the greatest value that it may stand for. It stays a lower bound if there is no such value. */
-export function atWorst(sample: Sample): Sample {
-  return sample.most === undefined ? sample : { ...sample, value: sample.most, isLowerBound: false };
+/** What one run has measured of one metric. */
+export type Sample =
+  | Figure
+  /** For a percentile: milliseconds, the fastest first, with Infinity for a request that was not served. */
+  | { readonly latencies: Float64Array }
+  /** The run could not see what the metric measures. This gives the reason, and the remedy. */
+  | { readonly missing: string };
+
+export function unfinishedIf(isUnfinished: boolean, figure: Figure | undefined): Figure | undefined {
+  return figure && isUnfinished ? { ...figure, isUnfinished } : figure;
 }
 
 /** In percent, the least change that counts, unless the user gives another margin. Real clusters are noisier. */
@@ -49,35 +46,29 @@ export interface Planned {
 export interface Metric {
   readonly name: string;
   readonly unit: string;
-  /** What it measures. */
+  /** Its definition in one run, in one sentence. */
   readonly summary: string;
   /** What tables and sentences call the metric, if its name does not say whether it is a mean or a maximum. */
   readonly heading?: string;
   readonly better: "less" | "more";
   /** Whether the figure of several runs is the greatest of their values, instead of their mean. */
   readonly isMaximum?: boolean;
-  /** Whether, in a study, it is a mean that leaves out the faults that interrupted nothing. */
-  readonly isMeanOfOutages?: boolean;
   /** Set if it counts the events that nodes report, or needs to know when each leader took over. */
   readonly restsOn?: "events" | "leaders";
   readonly margin: Margin;
   /** Raise this number whenever a change of Faultline alters the metric of an unchanged system. */
   readonly method: number;
-  /** The earlier methods that are still compared with today's, since they differ much only in workloads that wait. */
-  readonly closeMethods?: readonly number[];
   /** The greatest value that it can have, if there is one. */
   readonly most?: number;
   /** Whether it is measured on the requests, so that each kind of operation has its own, such as `latency.read`. */
   readonly ofRequests?: boolean;
-  /** Whether its requests include the waits that the store has accepted. */
-  readonly countsWaits?: boolean;
   /** For a percentile of the lag of watches, the share of the events that come sooner. */
   readonly lagPercentile?: number;
   /** For a percentile of the latency, the share of the requests that are faster. */
   readonly percentile?: number;
   /** Whether healthy time hides an incident in it, as in a share, a rate or a percentile. `measure` then heeds `periods`. */
   readonly isDiluted?: boolean;
-  /** What the load of a study has to go on for, so that a client sees its end. */
+  /** Set if it is measured with probes: what those have to see the end of. */
   readonly awaits?: "outage" | "recovery";
   /** Set if every run of a suite or a study measures the metric, and every comparison checks it. Less must be better. */
   readonly compared?: Compared;
@@ -85,9 +76,15 @@ export interface Metric {
    * `requests` are those of the run, or those of one kind. With `periods`, only those parts of the load count, and the
    * requests are those that were due then. The result is undefined if the run has no data.
    */
-  measure(run: Measured, requests: readonly Request[], periods?: readonly Period[]): Sample | undefined;
+  measure(
+    run: MeasuredRun,
+    requests: readonly RequestRecord[],
+    periods?: readonly Period[],
+  ): Sample | undefined;
   /** What a run needs in order to have data, and the remedy. These words follow "needs". */
   readonly needs: string;
+  /** For a metric that can be unfinished: what has not ended, and the remedy. */
+  readonly ifUnfinished?: string;
   /** Why such a run can certainly never have data, and the remedy. These words follow the metric's name. */
   obstacle?(planned: Planned): string | undefined;
 }

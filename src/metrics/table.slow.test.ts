@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest";
 import type { Verdict } from "../../core/checker.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import { type ProbeRecord, withProbes } from "../../core/history/probe-records.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { probesOf } from "../../core/timeline/testing/model-server.ts";
 import { real } from "../../systems/raftkv/explain/testdata/stories.ts";
-import { latenciesByKind, PooledLatencies } from "../campaign/tune/load/latencies.ts";
-import { Measured } from "./measured.ts";
-import { isComparable } from "./methods.ts";
+import { MeasuredRun } from "./measured-run.ts";
 import { metricOf } from "./table.ts";
 
 interface Told {
@@ -16,6 +16,8 @@ interface Told {
   readonly trace?: readonly ClusterEvent[];
   readonly evidence?: Pick<Verdict, "checker" | "evidence">;
   readonly networkFaults?: readonly string[];
+  readonly probes?: readonly ProbeRecord[];
+  readonly waits?: readonly string[];
 }
 
 /** A metric of a run whose load goes from 0 s to 100 s. */
@@ -27,10 +29,14 @@ function measured(name: string, { history = "", elected = [], evidence, networkF
     );
   const verdicts = evidence === undefined ? [] : [evidence];
   const result = { phases: { load: 0, recovery: 100 * SECOND }, verdicts };
-  const run = { history: parseHistory(history), trace, result } as unknown as ConstructorParameters<
-    typeof Measured
-  >[0];
-  return new Measured(run, { networkFaults }).samples([name])[name];
+  const plan = { timeout: 5, duration: 100, networkFaults };
+  const run = {
+    plan,
+    history: withProbes(parseHistory(history), told.probes),
+    trace,
+    result: { ...result, waits: told.waits },
+  };
+  return new MeasuredRun(run as never).figures([name]).figures[name];
 }
 
 const killed = `
@@ -46,32 +52,28 @@ const killed = `
   25s 0 ok     read 1
 `;
 
-it("takes no failover from the time at which a probe has found the next leader", () => {
-  const failover = (kind: string, detail: object) => {
-    const first = { time: 0, node: "n1", kind: "seen-leading", detail: { term: 1 } };
-    const later = { time: 30 * SECOND, node: "n2", kind: "seen-leading", detail: { term: 2 } };
-    const trace = [first, { time: 12 * SECOND, node: "n2", kind, detail }, later] as ClusterEvent[];
-    return measured("failover", { history: killed, trace });
+/** No node serves from `from` to `until` seconds, and n1 does not from 10 s to 25 s. */
+const probesWith = (from: number, until: number): ProbeRecord[] =>
+  probesOf(40, ({ at, node }) =>
+    (at > from && at < until) || (node === "n1" && at > 10 && at < 25) ? { error: "UNAVAILABLE" } : {},
+  );
+const about = (value: number) => ({ value: expect.closeTo(value, 0.6) });
+
+it("takes a failover only from a fault that hit the leader", () => {
+  const failover = (node: string) => {
+    const trace = [{ time: 0, node, kind: "become-leader", detail: { term: 1 } }];
+    const history = `1s 1@n2 invoke read\n1s 2@n3 invoke read\n2s 3@n1 invoke read${killed}`;
+    return measured("failover", { history, trace, probes: probesWith(10, 13) });
   };
-  expect(failover("logged", { event: "become-leader", term: 2 })).toBeDefined();
-  expect(failover("seen-leading", { term: 2 })).toBeUndefined();
+  expect([failover("n1"), failover("n2")]).toEqual([about(3), undefined]);
 });
 
-it("requests that were never sent count like the slowest, and give only a lower bound", () => {
-  const some = (count: number, outcome: string, ms: number) =>
-    Array(count).fill({ outcome, latency: ms * 1e6 });
-  const requests = [...some(10, "served", 10), ...some(1, "lost", 5_000), ...some(20, "unsent", 0)];
-  expect(metricOf("latency").measure({ options: {} }, requests)).toEqual({
-    value: 5_000,
-    isLowerBound: true,
+it("a request that was lost or never sent is slower than all others", () => {
+  const some = (count: number, outcome: string) => Array(count).fill({ outcome, due: 1, end: 1.01 });
+  const requests = [...some(1, "lost"), ...some(2, "served"), ...some(1, "unsent"), ...some(1, "rejected")];
+  expect(metricOf("latency").measure({} as never, requests)).toEqual({
+    latencies: Float64Array.of(10, 10, Infinity, Infinity),
   });
-});
-
-it("the p99 of a load that did not connect ahead leaves out the first request of each client", () => {
-  const read = (process: number, second: number, ms: number) =>
-    `${second}s ${process} invoke read\n${1_000 * second + ms}ms ${process} ok read 1`;
-  const history = Array.from({ length: 40 }, (_, i) => read(i % 2, i + 1, i < 2 ? 90 : 30)).join("\n");
-  expect(measured("latency-p99", { history })).toEqual({ value: 30 });
 });
 
 describe("the latency", () => {
@@ -79,43 +81,12 @@ describe("the latency", () => {
   const beside = (f: string, input: string, ms: number, end: string) => ({
     history: `${put}\n2s 1 invoke ${f} ${input}\n${2_000 + ms}ms 1 ${end}`,
   });
-  const held = '{"ttl":2,"renewed":0}';
 
-  it.each([
-    ["the lifetime of a watch", "watch", '{"lifetime":3e9}', 3_000, "ok watch {}", undefined],
-    ["the time for which a client follows", "follow", '{"lifetime":3e9}', 3_000, "ok follow []", undefined],
-    ["a read of a cache", "look", "null", 0, 'ok look {"revision":1,"entries":[]}', undefined],
-    ["the wait for a lock", "acquire", '{"ttl":2}', 3_000, `ok acquire ${held}`, undefined],
-    ["a wait in vain", "campaign", '{"ttl":2}', 3_000, "fail campaign ! gave up waiting", undefined],
-    ["a holder's pause", "increment", '{"think":2e9}', 2_010, 'ok increment {"written":true}', 10],
-  ])("leaves out %s", (_, f, input, ms, end, ofKind) => {
-    const told = beside(f, input, ms, end);
-    expect(["latency", "latency-p99"].map((name) => measured(name, told)?.value)).toEqual([10, 10]);
-    expect(measured(`latency.${f}`, told)?.value).toBe(ofKind);
-    const run = { history: parseHistory(told.history), trace: [], result: { phases: { end: 9e9 } } };
-    const runs = [latenciesByKind(new Measured(run, { failuresAsTimeout: 5 * SECOND }).requests)];
-    const pooled = [undefined, f].map((kind) => new PooledLatencies(runs, kind).percentile(0.99));
-    expect(pooled).toEqual([10, ofKind ?? Number.NaN]);
-  });
-
-  it.each([
-    ["a user's own request of the same name", "look", '"a"', "ok look 1"],
-    ["a request for a lock that timed out", "acquire", '{"ttl":2}', "info acquire ! timeout"],
-  ])("includes %s", (_, f, input, end) => {
-    expect(measured("latency-p99", beside(f, input, 3_000, end))?.value).toBe(3_000);
-  });
-
-  it("of an earlier release is comparable only for a workload without such operations", () => {
-    const workloads = [
-      { workload: "register" },
-      { workload: "lock", client: "lock" },
-      { workload: "watch", client: "zookeeper" },
-      { workload: "lock", client: "etcd" },
-      { workload: "watch", client: "watch" },
-      { workload: "mirror" },
-    ];
-    const are = workloads.map((workload) => isComparable({ methods: { latency: 1 } }, "latency", workload));
-    expect(are).toEqual([true, true, true, false, false, false]);
+  it("leaves out what the workload declares as waits, and nothing else", () => {
+    const told = beside("acquire", '{"ttl":2}', 3_000, "ok acquire {}");
+    expect(measured("latency-p99", told)).toEqual({ value: 3_000 });
+    expect(measured("latency-p99", { ...told, waits: ["acquire"] })).toEqual({ value: 10 });
+    expect(measured("latency.acquire", { ...told, waits: ["acquire"] })).toBeUndefined();
   });
 });
 
@@ -135,158 +106,33 @@ describe("false elections", () => {
 });
 
 describe("a fault", () => {
-  it("costs the time until somebody was served who asked after it", () => {
-    expect(measured("outage", { history: killed })).toEqual({ value: 3 });
-    expect(measured("recovery", { history: killed })).toEqual({ value: 5 });
+  const probes = probesWith(10, 13);
+
+  it("costs the longest gap after its start, and a recovery after its heal", () => {
+    expect(measured("outage", { history: killed, probes })).toEqual(about(3));
+    expect(measured("recovery", { history: killed, probes })).toEqual(about(5));
   });
 
   it("costs the same behind a link that is always narrow", () => {
     const history = `1s nemesis invoke start-bandwidth {}
       1s nemesis ok start-bandwidth {}${killed}100s nemesis invoke heal-all`;
-    expect(["outage", "recovery"].map((name) => measured(name, { history })?.value)).toEqual([3, 5]);
+    const told = { history, probes, networkFaults: ["bandwidth"] };
+    expect(["outage", "recovery"].map((name) => measured(name, told))).toEqual([about(3), about(5)]);
   });
 
-  it("costs the long outage that it causes together with a second fault", () => {
-    const history = `${killed.slice(0, killed.indexOf("20s"))}
-      14s 0 invoke read
-      14s 0 ok     read 1
-      14900ms 0 invoke read
-      14900ms 0 ok     read 1
-      15s nemesis invoke start-pause {}
-      15s nemesis ok     start-pause {"nodes":["n2"]}
-      15s 0 invoke read
-      30s nemesis invoke heal-all
-      30s nemesis ok     heal-all {}
-      30s 0 ok     read 1`;
-    expect(measured("outage", { history })?.value).toBe(15);
-  });
-
-  const slowKill = (nodes: readonly string[]): string => `
-    10s nemesis invoke start-kill {}
-    11s 0 invoke read
-    11s 0 ok     read 1
-    12s 0 invoke read
-    13s nemesis ok     start-kill ${JSON.stringify({ nodes, effects: {} })}
-    16s 0 ok     read 1`;
-  const death = (second: number, node: string): ClusterEvent => ({
-    time: second * SECOND,
-    node,
-    kind: "kill",
-    detail: {},
-  });
-
-  it("counts from the death of its victim, not from the request to kill it", () => {
-    expect(measured("outage", { history: slowKill(["n1"]), trace: [death(12, "n1")] })).toEqual({ value: 4 });
-  });
-
-  it("is not over because the cluster served between the deaths of its victims", () => {
-    const trace = [death(10.5, "n1"), death(11, "n2")];
-    expect(measured("outage", { history: slowKill(["n1", "n2"]), trace })?.value).toBeCloseTo(4);
+  it("costs an outage that begins only later", () => {
+    expect(measured("outage", { history: killed, probes: probesWith(15, 19) })).toEqual(about(4));
   });
 
   it("costs an election timeout if it kills the leader of the store", async () => {
     const faults = { faults: ["kill"], target: "leaders", faultInterval: 5 };
-    const plan = { workload: "set", nodes: 3, rate: 5, duration: 10, seed: 0, ...faults };
+    const plan = { workload: "set", nodes: 3, rate: 5, duration: 10, seed: 0, probeInterval: 0.1, ...faults };
     const run = await real({ ...plan, raftkv: { tickMs: 200, electionTicks: 5 } });
-    expect(new Measured(run).samples(["outage"]).outage?.value).toBeGreaterThan(0.5);
+    expect(new MeasuredRun(run).figures(["outage"]).figures.outage?.value).toBeGreaterThan(0.5);
   });
 
   it("costs nothing where there was none", () => {
-    expect(measured("outage", {})).toBeUndefined();
-  });
-});
-
-describe("a fault under several kinds of operation", () => {
-  /** The outcome of a request, and its latency in seconds. */
-  type Outcome = readonly [ending: string, latency?: number];
-  type Kind = readonly [f: string, period: number, outcome: (second: number, node: string) => Outcome];
-
-  /** n1 is dead from 10 s to 30 s. Each kind goes to the three nodes in turn. */
-  function sampleOf(metric: string, ...kinds: readonly Kind[]) {
-    const events: (readonly [number, string])[] = [
-      [10, "nemesis invoke start-kill {}"],
-      [10, 'nemesis ok start-kill {"nodes":["n1"]}'],
-      [30, "nemesis invoke heal-kill"],
-      [30, "nemesis ok heal-kill {}"],
-    ];
-    for (const [f, period, outcome] of kinds)
-      for (let i = 0, at = 0.05; at < 45; i++, at += period) {
-        const node = `n${1 + (i % 3)}`;
-        const [ending, latency = 0.01] =
-          node === "n1" && at > 10 && at < 30 ? ["refused"] : outcome(at, node);
-        const who = `${events.length}@${node}`;
-        events.push([at, `${who} invoke ${f}`]);
-        events.push([at + latency, ending === "ok" ? `${who} ok ${f}` : `${who} fail ${f} ! ${ending}`]);
-      }
-    const lines = events.sort(([a], [b]) => a - b).map(([at, rest]) => `${Math.round(1_000 * at)}ms ${rest}`);
-    return measured(metric, { history: lines.join("\n") });
-  }
-  const costOf = (metric: string, ...kinds: readonly Kind[]) => sampleOf(metric, ...kinds)?.value;
-  const isDown = (second: number): boolean => second > 10 && second < 15;
-  const local: Kind = ["a", 0.1, () => ["ok"]];
-  const led: Kind = ["b", 0.1, (at) => [isDown(at) ? "no leader" : "ok"]];
-
-  it.each<[string, number, ...Kind[]]>([
-    ["one kind needs no leader", 5, local, led],
-    ["it begins only later", 5, local, ["b", 0.1, (at) => [isDown(at - 2) ? "UNAVAILABLE" : "ok"]]],
-    ["no kind needs a leader", 0, local, ["b", 0.1, () => ["ok"]]],
-    ["requests wait for the leader", 5, local, ["b", 0.1, (at) => ["ok", isDown(at) ? 15 - at : 0.01]]],
-    ["a rare kind is not tried", 5, local, led, ["c", 25, () => ["ok"]]],
-    [
-      "a rare kind fails with the others",
-      5,
-      local,
-      led,
-      ["c", 11, (at) => [isDown(at) ? "no leader" : "ok"]],
-    ],
-    ["a rare kind goes to the dead node", 5, local, led, ["c", 7, (at) => [isDown(at) ? "no leader" : "ok"]]],
-    ["a rare kind times out", 5, local, led, ["c", 11, (at) => (isDown(at) ? ["timeout", 9] : ["ok"])]],
-    ["a kind never succeeds", 5, local, led, ["c", 0.1, () => ["unsupported"]]],
-    ["a kind is always slow", 5, local, led, ["c", 1, () => ["ok", 8]]],
-    [
-      "a comparison mostly fails",
-      5,
-      local,
-      led,
-      [
-        "c",
-        0.1,
-        (at) => [isDown(at) ? "no leader" : at < 1 || at > 25 ? "ok" : `it is ${Math.floor(at) % 5}`],
-      ],
-    ],
-    [
-      "only the leader serves a kind",
-      5,
-      local,
-      ["b", 0.1, (at, node) => [!isDown(at) && node === (at < 10 ? "n1" : "n2") ? "ok" : "not leader"]],
-    ],
-  ])("lasts until all are served, if %s", (_, seconds, ...kinds) => {
-    expect(costOf("outage", ...kinds)).toBeCloseTo(seconds, 0);
-  });
-
-  it("has only bounds if requests time out, since each may have been lost by itself", () => {
-    const timingOut: Kind = ["b", 0.1, (at) => (isDown(at) ? ["timeout", 9] : ["ok"])];
-    expect(sampleOf("outage", local, timingOut)).toMatchObject({ value: 0, most: expect.closeTo(5, 0) });
-  });
-
-  it("is not recovered from while a node serves only one of them", () => {
-    const lagging: Kind = ["b", 0.1, (at, node) => [node === "n1" && at > 10 && at < 34 ? "behind" : "ok"]];
-    expect(costOf("recovery", local, lagging)).toBeCloseTo(4, 0);
-  });
-
-  it("is not ended by the stale reads of the store", async () => {
-    const load = { workload: "register", nodes: 3, rate: 20, concurrency: 30, timeout: 0.5, duration: 25 };
-    const faults = { faults: ["kill"], target: "leaders", faultInterval: 8, seed: 1 };
-    const run = await real({ ...load, ...faults, raftkv: { electionTicks: 50 } });
-    const { timeline, faults: all } = new Measured(run);
-    expect(all.length).toBeGreaterThan(0);
-    const led = run.history.client.filter(({ f, type }) => f !== "stale-read" && type === "ok");
-    for (const fault of all) {
-      const back = Math.min(
-        ...led.flatMap((each) => (each.invokeTime < fault.from ? [] : each.completeTime)),
-      );
-      expect(timeline.outageOf(fault).most / SECOND).toBeCloseTo((back - fault.from) / SECOND, 0);
-    }
+    expect(measured("outage", { probes })).toBeUndefined();
   });
 });
 
@@ -303,13 +149,13 @@ describe("operations", () => {
   it("count as served when they succeed, and as slow when they time out", () => {
     expect(measured("unserved", { history })?.value).toBeCloseTo(100 / 3);
     expect(measured("throughput", { history })?.value).toBeCloseTo(0.02);
-    expect(measured("latency-p99", { history })).toEqual({ value: 3_000, isLowerBound: true });
+    expect(measured("latency-p99", { history })).toEqual({ value: 5_000, isUnfinished: true });
   });
 
   it.each([
     ["NOT_FOUND: etcdserver: requested lease not found", 0],
     ["OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted", 0],
-    ["ABORTED: conflict", 50],
+    ["ABORTED: conflict", 0],
     ["UNAVAILABLE: etcdserver: no leader", 50],
   ])("with the error %s in one of two are %d%% unserved", (error, value) => {
     const history = `1s 0 invoke revoke\n2s 0 ok revoke\n3s 0 invoke revoke\n4s 0 fail revoke ! ${error}`;
@@ -317,7 +163,7 @@ describe("operations", () => {
   });
 
   it("count twice where a counter holds more than was ever added", () => {
-    expect(measured("duplicates", { history })).toMatchObject({ value: 40, isLowerBound: true });
+    expect(measured("duplicates", { history })).toMatchObject({ value: 40, isUnfinished: true });
     expect(measured("duplicates", { history: history.replace("14", "10") })?.value).toBe(0);
     expect(measured("duplicates", { history: history.replace("14", "5") })).toEqual({ value: 0 });
     expect(measured("duplicates", { history: history.replace("14", "[5, 6]") })).toBeUndefined();
@@ -376,7 +222,7 @@ describe("operations", () => {
     const next =
       '9s 0 invoke acquire\n9s 0 ok acquire {"ttl":5}\n9s 0 invoke keepalive\n9s 0 ok keepalive {"ttl":5}';
     const isBound = (end: string) =>
-      measured("leases-lost", holding(0, `${end} 0 ok increment`, next))?.isLowerBound;
+      measured("leases-lost", holding(0, `${end} 0 ok increment`, next))?.isUnfinished;
     expect([isBound("4s"), isBound("9s")]).toEqual([undefined, true]);
   });
 
@@ -424,8 +270,7 @@ it("takes the longest overstay of a lease from whichever checker has measured it
   };
   expect(measured("lease-overstay", { evidence })).toEqual({
     value: 21,
-    isLowerBound: true,
-    blindSpot: expect.stringContaining("raise the duration"),
+    isUnfinished: true,
   });
   expect(measured("lease-overstay", {})).toBeUndefined();
 });

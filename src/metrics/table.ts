@@ -8,28 +8,14 @@ import { overstayIn } from "../../checkers/coordination/expiry.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { type Interval, sumOf } from "../../core/statistics.ts";
 import { SUSPECT, TRUST } from "../../systems/patterns/failure-detector.ts";
-import { hiddenElections, limitedBy } from "./blind-spots.ts";
-import {
-  AFTERMATH,
-  duplicates,
-  isOutageUnknown,
-  latency,
-  leasesLost,
-  meanOfOutages,
-  meanOutage,
-  meanRecovery,
-  medianFailover,
-  outagePerFault,
-  rateWithoutFaults,
-  throughput,
-  unaskedElections,
-  unfinishedOutage,
-  unservedShare,
-  watchesCompacted,
-  watchLag,
-} from "./measurements.ts";
-import { type Compared, MARGIN, type Metric, type Planned } from "./metric.ts";
-import { boundsOf } from "./rough-outages.ts";
+import { duplicates } from "./duplicates.ts";
+import { unaskedAmong, withElections } from "./leaders.ts";
+import { leasesLost } from "./leases.ts";
+import { type Compared, MARGIN, type Metric, type Planned, unfinishedIf } from "./metric.ts";
+import { longestOutage, meanOutage, meanRecovery, medianFailover } from "./outages.ts";
+import { AFTERMATH, rateWithoutFaults } from "./rates.ts";
+import { latency, throughput, unservedShare } from "./served.ts";
+import { watchesCompacted, watchLag } from "./watches.ts";
 
 /** A record has the usual margin unless it gives another. */
 type Definition = Omit<Metric, "name" | "margin"> &
@@ -40,10 +26,13 @@ type Definition = Omit<Metric, "name" | "margin"> &
 const LEASING = ["keepalive", "acquire", "resume"];
 
 const CALM = `time before the faults or ${AFTERMATH / SECOND} s after them`;
-const NEEDS_FAULT = "a fault after which requests succeed or fail; inject faults earlier, or raise the rate";
+const NEEDS_FAULT = "a fault under load; inject faults earlier";
 const NEEDS_REQUESTS =
   "such requests under load; raise the rate or the duration, or name another operation, since a watch, a read of a cache or a wait for a lock is no request";
 const NEEDS_WATCH = "watches that deliver events; use the workload watch";
+const UNENDED = "an outage had not ended when the probes did; end the faults earlier";
+const UNDELIVERED =
+  "watches ended while events were overdue, so their full lag is unknown; keep the watches open with workloadOptions.kept=1, and end the faults before the load ends";
 
 function withoutCalm(remedy: string): (planned: Planned) => string | undefined {
   return ({ isNeverCalm }) =>
@@ -75,7 +64,7 @@ const TABLE = {
     method: 2,
     obstacle: withoutCalm("use leader-changes, which also counts during faults"),
     measure: (measured) =>
-      limitedBy(hiddenElections(measured), rateWithoutFaults(measured, unaskedElections(measured))),
+      withElections(measured, (times) => rateWithoutFaults(measured, unaskedAmong(times, measured))),
   },
   "leader-changes": {
     unit: "/run",
@@ -84,8 +73,7 @@ const TABLE = {
     better: "less",
     needs: "a system that reports its leaders; measure outage instead",
     method: 1,
-    measure: ({ leaderChanges, run }) =>
-      limitedBy(hiddenElections({ run }), leaderChanges && { value: leaderChanges.length }),
+    measure: (measured) => withElections(measured, ({ length }) => ({ value: length })),
   },
   "false-detections": {
     unit: "/h",
@@ -103,12 +91,14 @@ const TABLE = {
   },
   failover: {
     unit: "s",
-    summary: "median time without service while a majority was there and elected a new leader",
+    summary:
+      "median gap between successful probes, over the faults that stopped, paused or cut off the leader and left a majority",
     heading: "mean failover",
     restsOn: "leaders",
     better: "less",
-    needs: "an election that ends an outage with a majority up; kill the leader, or measure outage",
-    method: 3,
+    needs: "a fault that takes a known leader away and leaves a majority; kill the leader, or measure outage",
+    ifUnfinished: UNENDED,
+    method: 4,
     awaits: "outage",
     compared: {
       noun: "failover time",
@@ -123,12 +113,13 @@ const TABLE = {
   },
   outage: {
     unit: "s",
-    summary: "mean time from a fault until every kind of operation is served again",
+    summary:
+      "mean, over all faults, of the longest gap between successful probes from the start of a fault until the next",
     heading: "mean outage",
     better: "less",
     needs: NEEDS_FAULT,
-    isMeanOfOutages: true,
-    method: 3,
+    ifUnfinished: UNENDED,
+    method: 4,
     awaits: "outage",
     compared: {
       noun: "mean outage during faults",
@@ -139,69 +130,53 @@ const TABLE = {
       isOfFaults: true,
     },
     obstacle: withoutFaults,
-    measure: (measured) => (measured.options.skipsHarmlessFaults ? meanOutage : outagePerFault)(measured),
+    measure: meanOutage,
   },
   "mean-outage": {
     unit: "s",
     summary: "the same as `outage`, but a limit applies to the mean",
     better: "less",
     needs: NEEDS_FAULT,
-    isMeanOfOutages: true,
-    method: 1,
+    ifUnfinished: UNENDED,
+    method: 2,
     awaits: "outage",
     obstacle: withoutFaults,
     measure: meanOutage,
   },
   "longest-outage": {
     unit: "s",
-    summary: "the longest time in which no node served some kind of operation",
+    summary: "the longest gap between two successful probes of one kind, on any nodes",
     better: "less",
-    needs: NEEDS_FAULT,
+    needs: "probes that succeed twice; raise the duration",
+    ifUnfinished: UNENDED,
     isMaximum: true,
-    method: 1,
+    method: 2,
     awaits: "outage",
-    measure(measured) {
-      const { timeline, faults } = measured;
-      const known = timeline.longestOutage;
-      if (known === undefined && faults.length > 0 && meanOutage(measured) === undefined) return undefined;
-      const mayBeLonger =
-        timeline.rivalOutage !== undefined ||
-        timeline.possibleOutages.some(
-          ({ isUnresolved, length }) => isUnresolved && length > (known?.length ?? 0),
-        ) ||
-        (known === undefined && faults.some((fault) => isOutageUnknown(measured, fault)));
-      const sample = known ? meanOfOutages(measured, [known]) : { value: 0 };
-      return limitedBy(
-        unfinishedOutage(measured, timeline.outages),
-        sample && {
-          ...sample,
-          ...boundsOf(timeline.outages, (lengths) => Math.max(...lengths)),
-          ...(mayBeLonger && { isLowerBound: true, isRough: true }),
-        },
-      );
-    },
+    measure: longestOutage,
   },
   recovery: {
     unit: "s",
-    summary: "mean time from the end of a fault until every node serves every kind of operation",
+    summary:
+      "mean time from a heal that left no fault in force until every node has served each kind of probe",
     heading: "mean recovery",
     better: "less",
     needs:
       "a fault that is healed under load while no other fault is in force; give the fault a duration that ends earlier",
-    method: 3,
+    ifUnfinished:
+      "a recovery had not ended when the next fault began or the probes ended; leave more time after each fault",
+    method: 4,
     awaits: "recovery",
     obstacle: withoutFaults,
     measure: meanRecovery,
   },
   unserved: {
     unit: "%",
-    summary: "the share of requests that did not succeed in any attempt",
+    summary: "the share of requests that were not served in any attempt, without those that lost a race",
     better: "less",
     needs: NEEDS_REQUESTS,
     isDiluted: true,
-    method: 3,
+    method: 4,
     most: 100,
-    countsWaits: true,
     ofRequests: true,
     compared: {
       noun: "share of operations without success",
@@ -216,23 +191,23 @@ const TABLE = {
   },
   throughput: {
     unit: "/s",
-    summary: "successful operations; without a fixed rate, the most that the system serves within the limits",
+    summary:
+      "requests served within one duration from the first response, divided by the duration; without a fixed rate, the most that the system serves within the limits",
     better: "more",
     needs: NEEDS_REQUESTS,
     isDiluted: true,
-    method: 3,
+    method: 4,
     ofRequests: true,
     measure: throughput,
   },
   latency: {
     unit: "ms",
-    summary: "median time from when a request was due to be sent until its response",
+    summary:
+      "median time from when a request was due until its response, with infinity for a request that was not served",
     better: "less",
     needs: NEEDS_REQUESTS,
     isDiluted: true,
-    method: 4,
-    // Of the two requests in the middle, the first method took the slower one.
-    closeMethods: [1, 2, 3],
+    method: 5,
     ofRequests: true,
     percentile: 0.5,
     compared: {
@@ -243,16 +218,16 @@ const TABLE = {
       notable: 1,
       isOfFaults: false,
     },
-    measure: (measured, requests) => latency(measured, requests, 0.5),
+    measure: latency,
   },
   "latency-p99": {
     unit: "ms",
-    summary: "99th percentile of the time from when a request was due to be sent until its response",
+    summary:
+      "99th percentile of the time from when a request was due until its response, with infinity for a request that was not served",
     better: "less",
     needs: NEEDS_REQUESTS,
     isDiluted: true,
-    method: 4,
-    closeMethods: [2, 3],
+    method: 5,
     ofRequests: true,
     percentile: 0.99,
     compared: {
@@ -264,7 +239,7 @@ const TABLE = {
       notable: 20,
       isOfFaults: true,
     },
-    measure: (measured, requests) => latency(measured, requests, 0.99),
+    measure: latency,
   },
   "watch-lag": {
     unit: "ms",
@@ -273,6 +248,7 @@ const TABLE = {
     needs: NEEDS_WATCH,
     isDiluted: true,
     method: 2,
+    ifUnfinished: UNDELIVERED,
     lagPercentile: 0.5,
     measure: (measured, _, periods) => watchLag(measured, 50, periods),
   },
@@ -283,6 +259,7 @@ const TABLE = {
     needs: NEEDS_WATCH,
     isDiluted: true,
     method: 2,
+    ifUnfinished: UNDELIVERED,
     lagPercentile: 0.99,
     measure: (measured, _, periods) => watchLag(measured, 99, periods),
   },
@@ -307,6 +284,8 @@ const TABLE = {
       "running or resumed watches that the store ended because it had compacted the revisions that they needed",
     better: "less",
     needs: "clients that watch; use the workload watch or mirror",
+    ifUnfinished:
+      "a broken watch was not resumed before the load ended; end the faults earlier, or raise the duration",
     isDiluted: true,
     method: 2,
     obstacle: ({ operations }) =>
@@ -320,6 +299,8 @@ const TABLE = {
     summary: "leases that expired while their owner was still renewing them",
     better: "less",
     needs: "clients that renew leases; use the workload lease, or longer runs",
+    ifUnfinished:
+      "no renewal showed whether some leases had survived; end the faults earlier, raise the duration or the rate, or use the workload lease",
     isDiluted: true,
     method: 3,
     obstacle: withoutOperation("keepalive"),
@@ -331,6 +312,7 @@ const TABLE = {
     heading: "longest lease overstay",
     better: "less",
     needs: "a client that finds an abandoned lease; use the workload lease or registry, or longer runs",
+    ifUnfinished: "a lease was still alive when the load ended; raise the duration",
     isMaximum: true,
     method: 2,
     compared: {
@@ -348,10 +330,7 @@ const TABLE = {
     measure({ run }) {
       const { longestNs, isLowerBound } = overstayIn(run.result.verdicts) ?? {};
       if (longestNs === undefined) return undefined;
-      const blindSpot = isLowerBound
-        ? "a lease was still alive when the load ended; raise the duration"
-        : undefined;
-      return limitedBy(blindSpot, { value: longestNs / SECOND });
+      return unfinishedIf(isLowerBound === true, { value: longestNs / SECOND });
     },
   },
   duplicates: {
@@ -359,6 +338,8 @@ const TABLE = {
     summary: "counter increments applied more than once",
     better: "less",
     needs: "increments and a read of a counter; use the workload counter",
+    ifUnfinished:
+      "an increment had an unknown outcome, or came after the last read, and so can hide a duplicate; raise the timeout, or end the faults earlier",
     // One duplicate makes a run invalid, so healthy time hides nothing.
     method: 1,
     obstacle: withoutOperation("add"),

@@ -4,14 +4,16 @@ import { effectOf, type Fault } from "../../core/fault.ts";
 import { type Plan, statedSteps } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { playOf } from "../../core/script/play.ts";
-import { isLimitFault } from "./measured.ts";
-import { AFTERMATH } from "./measurements.ts";
+import { isLimitFault } from "../../nemesis/limits.ts";
 import { isOfClients, type Planned } from "./metric.ts";
+import { AFTERMATH } from "./rates.ts";
 import { metricOf } from "./table.ts";
 
 interface Context extends Pick<Planned, "operations"> {
   /** Set if the workload's clients only read a mock. */
   readonly onlyObserves?: boolean | undefined;
+  /** Whether the workload declares the calls with which outages are measured. */
+  readonly hasProbes?: boolean;
   readonly networkFaults?: readonly string[];
   readonly faults?: readonly Pick<Fault, "name" | "effect">[];
 }
@@ -23,10 +25,12 @@ interface Context extends Pick<Planned, "operations"> {
 export function whyUnmeasurable(
   name: string,
   plan: Plan,
-  { networkFaults = [], operations, faults = [], onlyObserves }: Context = {},
+  { networkFaults = [], operations, faults = [], onlyObserves, hasProbes }: Context = {},
 ): string | undefined {
   if (onlyObserves && isOfClients(metricOf(name)))
     return `${name} is measured on requests, and the workload ${plan.workload} sends none to your system; use another workload`;
+  if (hasProbes === false && metricOf(name).awaits !== undefined)
+    return `${name} is measured with probes, and the workload ${plan.workload} declares none; declare probes in the workload`;
   const hasFaults =
     plan.faults.some((fault) => !networkFaults.includes(fault)) ||
     statedSteps(plan).some(({ step }) => step.fault !== undefined) ||

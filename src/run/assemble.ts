@@ -35,7 +35,7 @@ import { stagesOf } from "../../core/runner/stage-lists.ts";
 import { allowingFollowers } from "../../core/runner/store/readiness.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { altered, type Omissions, remarksIn } from "../../core/scope.ts";
+import { altered, type Omission, type Omissions, remarksIn } from "../../core/scope.ts";
 import { playOf } from "../../core/script/play.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { destructiveAmong } from "../../core/timeline/planned.ts";
@@ -46,7 +46,6 @@ import { withinService } from "../../nemesis/dependency/within.ts";
 import { withPlannedLimit } from "../../nemesis/limits.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { MovingClients } from "../../systems/etcd/moving.ts";
-import { readerOf } from "../../systems/etcd/node-reader.ts";
 import { retrying } from "../../systems/etcd/retrying.ts";
 import { OWN_CLIENT } from "../../workloads/clients.ts";
 import type { ClientObserver } from "../../workloads/connection.ts";
@@ -73,14 +72,19 @@ import { FaultTable } from "./fault-table.ts";
 import { requireCalls } from "./guards/call-guards.ts";
 import { requireEvents, requireFaults, requireValues, requireVersions } from "./guards.ts";
 import { idleStepFields } from "./idle-fields.ts";
+import { probeCallsOf, proberOf } from "./prober.ts";
 import { alterationsOf, ESTIMATED_CPU, ignoredField, remarksOn, withAlteration } from "./remarks.ts";
 import { withSerialRuns } from "./serial-runs.ts";
-import { isServingAgain } from "./serving-again.ts";
 import { scopeOfStore, storeOf } from "./stores.ts";
 import { type Asked, unappliedIn } from "./unapplied.ts";
 
 /** The checkers that every run gets, whatever its workload. */
 export const everyRun: readonly Checker[] = [stats, liveness];
+
+const NO_SILENCE: Omission = {
+  what: "silence between the operations of the load",
+  why: "the probes that measure outages never pause",
+};
 
 const NO_PROPERTY: Omissions = {
   notCompared: [
@@ -151,10 +155,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   if (system.services !== undefined)
     for (const { definition, plan: own } of services) definition.check?.(own, optionsOf(definition, own));
   const workload = createWorkload(factory, plan, registry, services);
-  if (workload.onlyObserves && (plan.availability.outage ?? plan.availability.recovery) !== undefined)
-    throw new UsageError(
-      `availability: the clients of workload ${workload.name} send no requests to your system, so they see no outage; leave it out, and set workloadOptions.withinMs`,
-    );
+  const prober = proberOf(plan, system, factory, workload);
   const withoutClients = services.filter((each) => each !== entryOf(services)).flatMap(({ nodes }) => nodes);
   ignored.push(
     ...requireCalls(plan, workload, { withoutClients, takesBytes: clientOf(factory) === "etcd" }),
@@ -172,6 +173,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     ...unappliedIn(plan, system, registry, resolved.asked),
     ...(isDeterministic(plan) && faults.some(({ needs }) => needs.includes("cpus")) ? [ESTIMATED_CPU] : []),
     ...ignored.map(ignoredField),
+    ...(prober && workload.quiet ? [NO_SILENCE] : []),
     ...(scopeOfStore(system, plan).notTried ?? []),
   ];
   const remarks = [...remarksIn({ notTried }), ...remarksOn(system, plan)];
@@ -189,9 +191,8 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
       ...checkers.filter(({ name }) => registry.checkers.some((each) => each.name === name)),
     ],
     stages: stagesOf({ plan, store }),
-    isServingAgain,
+    prober,
     ...(clientsMove(factory, plan) && { mover }),
-    ...(probesNodes(factory, plan) && { readerOf: (api: unknown) => readerOf(api as KvApi) }),
     nodeNames: nodeNamesOf(system, plan),
     remarks,
     requireGeneratedCalls(): void {
@@ -331,6 +332,12 @@ export function onlyObserves(plan: Plan, registry = builtins): boolean {
   return createWorkload(workloadOf(plan, registry), plan, registry).onlyObserves === true;
 }
 
+/** Whether the outages of a plan can be measured. Throws UsageError. */
+export function declaresProbes(plan: Plan, registry = builtins): boolean {
+  const factory = workloadOf(plan, registry);
+  return probeCallsOf(createWorkload(factory, plan, registry), factory) !== undefined;
+}
+
 /**
  * The checkers beside the workload's. A scripted run gets fewer: it chooses its own operations, and need not heal its
  * faults.
@@ -426,10 +433,6 @@ function allowingForScript(
 /** A script names the node of each call, so its clients never move. */
 function clientsMove({ hasSessions }: WorkloadFactory<unknown>, plan: Plan): boolean {
   return hasSessions === true && plan.clientFailover === true && playOf(plan).kind === "load";
-}
-
-function probesNodes({ hasSessions }: WorkloadFactory<unknown>, plan: Plan): boolean {
-  return hasSessions === true && plan.availability.awaits === "recovery" && playOf(plan).kind === "load";
 }
 
 const mover: MoverFactory<unknown> = (nodes, apiOf, runtime) =>

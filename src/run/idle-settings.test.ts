@@ -31,7 +31,6 @@ it.each<[PlanInput, RegExp]>([
   [{ docker: { baseImage: "node" } }, /the backend is simulated/],
   [{ place: "processes", simulatedClock: { readMs: 1 } }, /the backend is processes/],
   [{ availability: { minority: 5 } }, /neither a minority test nor a script/],
-  [{ script: [], availability: { awaits: "outage" } }, /has a script/],
   [{ retry: { backoff: 2 } }, /retry.after is not set/],
 ])("warns of %j", (plan, warning) => {
   expect(idle(plan)).toEqual([expect.stringMatching(warning)]);

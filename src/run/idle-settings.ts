@@ -246,8 +246,6 @@ const RULES: Record<Ruled, Rule> & Partial<Record<`${keyof Fields}.${string}`, R
     unlessMinority(subject),
   scriptSteps: ({ input }) =>
     isByRoles(input.script) && "the field script has steps too, which replace these",
-  "availability.awaits": ({ plan }) =>
-    plan.script !== undefined && "the plan has a script, which says when the run ends",
   "availability.minority": (subject) =>
     subject.plan.availability.minority !== false && unlessMinority(subject),
   failOn: ({ plan, registry, isSearched }) =>

@@ -33,7 +33,6 @@ import { type RunLocation, storedAt, storeReport } from "./run-report.ts";
 
 /** A finished {@link Run} that was written to the store. */
 export interface StoredRun extends Run {
-  readonly plan: Plan;
   readonly directory: RunDirectory;
   /** The path of its report. */
   readonly report: string;
@@ -208,6 +207,7 @@ async function runInto(
     const writeTrace = (): void => write(() => directory.writeTrace(first.trace, first.messages));
     // Further runs may be killed, so the verdict and the trace are stored first. Without them, the trace can wait.
     const isTraceLast = announce !== undefined && !resolved.costly && plan.script === undefined;
+    write(() => directory.writeMeasurements(first));
     write(() => directory.writeResult(first.result));
     if (!isTraceLast) writeTrace();
     const takesSites =

@@ -6,6 +6,8 @@
  *   commit.json    what was checked out, if the system is a project's own
  *   system.json    what --system said, if it named a file: for repeat lines, and never loaded
  *   history.jsonl  the journal, written while the run goes on
+ *   probes.jsonl   the probes, if the run measured outages
+ *   requests.jsonl the requests with the times at which they were due, if the load was steady
  *   trace.jsonl    what nodes traced: elections, commits, snapshots, fault spans
  *   messages.jsonl messages between hosts, if the backend can see them
  *   files.jsonl    what guests did to their files, if the run failed
@@ -43,11 +45,13 @@ import { UsageSample } from "../../core/cluster/usage.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import { withClusterNodes } from "../../core/history/cluster-nodes.ts";
 import { History } from "../../core/history/history.ts";
+import { withProbes } from "../../core/history/probe-records.ts";
 import { nodesOf } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
 import { Cause } from "../../core/result/cause.ts";
 import { CrossCheck } from "../../core/result/cross-check.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
+import { ProbeRecordSchema, RequestRecord } from "../../core/result/requests.ts";
 import { ClusterEventSchema, FileOperationSchema } from "../../core/result/schemas.ts";
 import { cameToItsEnd, MessageRecord, RunResult } from "../../core/result.ts";
 import { hasRoomFor, MEGABYTE } from "../../core/runtime/heap.ts";
@@ -80,6 +84,8 @@ const FILES = {
   commit: "commit.json",
   system: "system.json",
   history: "history.jsonl",
+  probes: "probes.jsonl",
+  requests: "requests.jsonl",
   trace: "trace.jsonl",
   messages: "messages.jsonl",
   files: "files.jsonl",
@@ -136,6 +142,8 @@ const PARTS = {
   related: RelatedRuns,
   context: Context,
   masks: Masks,
+  probes: ProbeRecordSchema,
+  requests: RequestRecord,
   trace: ClusterEventSchema,
   messages: MessageRecord,
   files: FileOperationSchema,
@@ -259,6 +267,12 @@ export class RunDirectory {
 
   openJournal(): Journal {
     return new Journal(this.file("history"));
+  }
+
+  writeMeasurements({ history, requests }: Pick<FinishedRun, "history" | "requests">): void {
+    const { probes } = history.columns;
+    if (probes !== undefined) this.#writeLines("probes", probes);
+    if (requests !== undefined) this.#writeLines("requests", requests);
   }
 
   writeTrace(trace: readonly ClusterEvent[], messages: readonly MessageRecord[]): void {
@@ -404,9 +418,10 @@ export class RunDirectory {
   readJournal(): StoredHistory {
     // A shrunk run may need no operation at all to fail; one that died before its first is no history.
     const finished = existsSync(this.file("result"));
-    if (finished && statSync(this.file("history"), { throwIfNoEntry: false })?.size === 0)
-      return { history: new History([]), torn: false };
-    return readJournal(this.file("history"));
+    const isEmpty = finished && statSync(this.file("history"), { throwIfNoEntry: false })?.size === 0;
+    const journal = isEmpty ? { history: new History([]), torn: false } : readJournal(this.file("history"));
+    const probes = existsSync(this.file("probes")) ? this.#readLines("probes") : undefined;
+    return { ...journal, history: withProbes(journal.history, probes) };
   }
 
   /** Throws UsageError, also if a part does not fit in the heap. */
@@ -428,6 +443,7 @@ export class RunDirectory {
       ...state,
       trace: known.trace ?? currentTrace(this.#readLines("trace")),
       messages: known.messages ?? this.#readLines("messages"),
+      ...(existsSync(this.file("requests")) && { requests: this.#readLines("requests") }),
       ...(existsSync(this.file("files")) && { files: this.#readLines("files") }),
       ...(existsSync(this.file("usage")) && { usage: this.usage() }),
       ...(existsSync(this.file("members")) ? { logs: this.#logs() } : {}),

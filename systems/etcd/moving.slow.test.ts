@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { Measured } from "../../src/metrics/measured.ts";
+import { MeasuredRun } from "../../src/metrics/measured-run.ts";
 import { builtins } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 
 const STEADY = { nodes: 3, rate: 20, duration: 10, arrivalProcess: "steady", clientFailover: true };
 const run = (plan) => runInMemory({ ...STEADY, ...plan }, builtins);
-const metric = (finished, name) => new Measured(finished).samples([name])[name].value;
+const metric = (finished, name) => new MeasuredRun(finished).figures([name]).figures[name].value;
 const hit = (fault, target) => [{ at: 2, fault, target, duration: 7 }];
 
 describe("a holder of a lease", () => {

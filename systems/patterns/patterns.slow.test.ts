@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { run } from "../../core/runner/run.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { Measured } from "../../src/metrics/measured.ts";
+import { MeasuredRun } from "../../src/metrics/measured-run.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { resolve } from "../../src/run/resolve.ts";
 import { parseBuiltin, scenarios } from "../../src/scenarios/builtin/index.ts";
@@ -34,12 +34,6 @@ describe("the failure detector", () => {
   const measure = async (options: object, latencyMs: number) => {
     const script = [
       { at: 20, f: "start-kill", value: { target: "leaders" } },
-      ...Array.from({ length: 20 }, (_, i) => ({
-        at: 20.01 + i / 10,
-        thread: 1,
-        f: "generate",
-        value: null,
-      })),
       { at: 25, f: "heal-kill", value: null },
     ];
     const done = await play({
@@ -47,8 +41,9 @@ describe("the failure detector", () => {
       "failure-detector": options,
       network: { latencyMs },
       script,
+      probeInterval: 0.02,
     });
-    const samples = new Measured(done).samples(["false-detections", "outage"]);
+    const samples = new MeasuredRun(done).figures(["false-detections", "outage"]).figures;
     return {
       mistakes: samples["false-detections"]?.value,
       outageMs: (Number(samples.outage?.value) * 1e9) / MILLISECOND,
@@ -59,7 +54,7 @@ describe("the failure detector", () => {
     const { mistakes, outageMs } = await measure({ timeoutMs: 300 }, 0.1);
     expect(mistakes).toBe(0);
     expect(outageMs).toBeGreaterThan(250);
-    expect(outageMs).toBeLessThan(305);
+    expect(outageMs).toBeLessThan(320);
   });
 
   it("with phi, is faster than that on a steady network, and errs less than a short timeout under jitter", async () => {
@@ -79,6 +74,7 @@ describe("the circuit breaker", () => {
       faults: [],
       duration: 10,
       availability: { outage: 1 },
+      probeInterval: 0.5,
       "circuit-breaker": { enabled: false },
     };
     expect(await availability(calm)).toMatchObject({ validity: "valid" });

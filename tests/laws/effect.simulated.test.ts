@@ -58,6 +58,8 @@ const SAMPLES: { readonly [path: string]: readonly unknown[] } = {
   valueSize: ["1kB"],
   initialData: ["20kB"],
   initialKeys: [3],
+  networkFaults: [["partition"]],
+  probeInterval: [0.2],
   cpuLimit: ["5%"],
   services: [{ api: { replicas: 2 } }],
   duration: [0.04],
@@ -85,7 +87,6 @@ const SAMPLES: { readonly [path: string]: readonly unknown[] } = {
 
 /** Settings that act only when something happens that these runs lack. Each must still reach the plan that is run. */
 const CONDITIONAL: { readonly [path: string]: string } = {
-  "availability.awaits": "the load ends during an outage",
   "availability.minority": "a step or the minority test has to wait",
   maxOvertime: "a fault has not counted when the load ends",
   outageWait: "a step waits during an outage",
@@ -96,6 +97,7 @@ const CONDITIONAL: { readonly [path: string]: string } = {
   failFast: "there is a violation",
   clientFailover: "a node fails under a steady load",
   measuredLoad: "two nodes send each other messages in a loop",
+  networkFaults: "a run with probes has one of these faults",
   "network.window": "many messages are in flight",
   "simulatedClock.start": "a node reads the date",
 };

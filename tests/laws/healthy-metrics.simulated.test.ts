@@ -2,16 +2,16 @@
  * Law: a metric describes the store, and not the workload. On a healthy store, no built-in workload makes any metric look
  * bad, whatever it waits for. A slower network still raises the latencies, and an outage still shows.
  */
+
 import { describe, expect, it } from "vitest";
 import { request, serve } from "../../cluster/simulator/models/rpc.ts";
 import type { PlanInput } from "../../core/plan.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
-import { isWait } from "../../core/timeline/requests.ts";
+import { asCapacities } from "../../src/campaign/tune/load/keeping-up.ts";
+import { loadFiguresOf } from "../../src/campaign/tune/load/profile.ts";
 import { withStudyLoad } from "../../src/campaign/tune/load/settings.ts";
-import { Measured } from "../../src/metrics/measured.ts";
-import { mayWait } from "../../src/metrics/methods.ts";
+import { MeasuredRun } from "../../src/metrics/measured-run.ts";
 import { metrics, withKinds } from "../../src/metrics/table.ts";
-import { builtins, clientOf, workloadsFor } from "../../src/registry.ts";
+import { builtins, workloadsFor } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 import { defineSystem } from "../../systems/define.ts";
 
@@ -56,7 +56,7 @@ const subjects = registry.systems
   .flatMap((system) =>
     workloadsFor(system, registry)
       .filter(({ name }) => !UNFIT.includes(name))
-      .map((each) => ({ system: system.name, workload: each.name, client: clientOf(each) })),
+      .map((each) => ({ system: system.name, workload: each.name })),
   );
 
 /** The functions that the manual does not call requests. */
@@ -64,111 +64,94 @@ const WAITS: { readonly [subject: string]: readonly string[] } = {
   "raftkv kv": ["watch"],
   "raftkv watch": ["watch"],
   "raftkv mirror": ["look"],
-  "raftkv lock": ["acquire"],
+  "raftkv lock": ["acquire", "increment"],
   "raftkv election": ["campaign", "follow"],
   "raftkv registry": ["follow"],
   "raftkv config": ["follow"],
-  "raftkv quiet": ["replay", "notify", "handover"],
+  "raftkv quiet": ["poll", "replay", "notify", "handover"],
 };
 /** Even a healthy store refuses a request whose permissions have just changed. A lost race is no refusal. */
 const CONFLICT = /revision of auth store is old/;
 const RACE = /changed meanwhile|took the element first/;
 /** A request of the Raft KV takes three round trips, and some operations make several requests in a row. */
 const MOST_ROUND_TRIPS = { latency: 12, "latency-p99": 25 };
+/** Stores look for expired leases about twice a second, and a single node gets a probe every 0.1 s. */
+const MOST = { "watch-lag": 4, "watch-lag-p99": 4, "lease-overstay": 0.6, "longest-outage": 0.15 };
 
-async function measure(given: PlanInput, latencyMs: number) {
+async function measure(given: PlanInput, latencyMs: number, wanted = ["latency", "recovery"]) {
   const base = { seed: 1, duration: DURATION, rate: RATE, timeout: TIMEOUT, faults: [] };
   const steady = { network: { latencyMs, steady: true }, disk: { steady: true } };
-  const run = await runInMemory(
-    withStudyLoad({ ...base, ...steady, ...given }, ["latency"], registry),
-    registry,
-  );
+  const run = await runInMemory(withStudyLoad({ ...base, ...steady, ...given }, wanted, registry), registry);
   expect(run.result.validity, run.result.summary).not.toBe("invalid");
-  const study = new Measured(run, { failuresAsTimeout: TIMEOUT * SECOND, duration: DURATION * SECOND });
-  // A night measures with other options than a study.
-  return {
-    study,
-    ofStudy: study.samples(withKinds(NAMES, study.kinds)),
-    ofNight: new Measured(run).samples(NAMES),
-  };
+  const study = new MeasuredRun(run);
+  return { study, figures: study.figures(withKinds(NAMES, study.kinds)).figures };
 }
 
-describe.each(subjects)("$workload on $system", ({ system, workload, client }) => {
+describe.each(subjects)("$workload on $system", ({ system, workload }) => {
   const waits = WAITS[`${system} ${workload}`] ?? [];
 
   it("has plausible metrics, and latencies that follow the network", async () => {
-    const { study, ofStudy, ofNight } = await measure({ system, workload }, 2);
+    const { study, figures } = await measure({ system, workload }, 2);
     const asked = study.operations.filter(
       ({ f, error }) => !waits.includes(f) && error !== "cancelled by the client",
     );
     const conflicts = asked.filter(({ error = "" }) => CONFLICT.test(error)).length;
     const races = asked.filter(({ error = "" }) => RACE.test(error)).length;
-    const waiting = study.operations.filter(({ f }) => waits.includes(f) && f !== "look").length;
-    for (const samples of [ofStudy, ofNight]) {
-      const { unserved, throughput, latency, "latency-p99": p99, ...others } = samples;
-      expect(unserved.value).toBeCloseTo((100 * conflicts) / (asked.length + waiting), 1);
-      expect(Math.abs(throughput.value * DURATION - (asked.length - conflicts - races))).toBeLessThanOrEqual(
-        3,
-      );
-      expect(latency.value).toBeGreaterThanOrEqual(4);
-      for (const [name, most] of Object.entries(MOST_ROUND_TRIPS))
-        expect(samples[name].value, name).toBeLessThan(4 * most);
-      for (const [name, { value }] of Object.entries(others).filter(([name]) => !name.includes(".")))
-        expect(value, name).toBeLessThanOrEqual(
-          // Stores look for expired leases about twice a second.
-          { "watch-lag": 4, "watch-lag-p99": 4, "lease-overstay": 0.6 }[name] ?? 0,
-        );
-    }
-    expect(Object.keys(ofStudy).filter((name) => waits.includes(name.split(".")[1]))).toEqual([]);
-    expect(mayWait({ workload, client })).toBe(study.operations.some(isWait));
+    const { unserved, throughput, latency, "latency-p99": _, ...others } = figures;
+    expect(unserved.value).toBeCloseTo((100 * conflicts) / (asked.length - races), 1);
+    expect(Math.abs(throughput.value * DURATION - (asked.length - conflicts - races))).toBeLessThanOrEqual(3);
+    expect(latency.value).toBeGreaterThanOrEqual(4);
+    for (const [name, most] of Object.entries(MOST_ROUND_TRIPS))
+      expect(figures[name].value, name).toBeLessThan(4 * most);
+    for (const [name, { value }] of Object.entries(others).filter(([name]) => !name.includes(".")))
+      expect(value, name).toBeLessThanOrEqual(MOST[name] ?? 0);
+    expect(study.run.result.waits ?? []).toEqual(waits);
+    expect(Object.keys(figures).filter((name) => waits.includes(name.split(".")[1]))).toEqual([]);
 
     const slow = await measure({ system, workload, duration: DURATION / 2 }, 8);
-    for (const name of Object.keys(MOST_ROUND_TRIPS))
-      expect(slow.ofStudy[name].value, name).toBeGreaterThan(ofStudy[name].value + 2 * (8 - 2));
+    for (const name of Object.keys(slow.figures).filter(
+      (each) => each.startsWith("latency.") && each in figures,
+    ))
+      expect(slow.figures[name].value, name).toBeGreaterThan(figures[name].value + 2 * (8 - 2));
   });
 
   if (waits.length === 0) return;
   it("shows a store that hangs", async () => {
     const faultSchedule = [{ at: 1, fault: "pause", target: "all", duration: 4 }];
-    const { ofStudy, ofNight } = await measure({ system, workload, faults: ["pause"], faultSchedule }, 2);
-    for (const samples of [ofStudy, ofNight]) expect(samples["latency-p99"].value).toBeGreaterThan(2_000);
-    // Most requests were due while the store hung, unless the workload held them back.
-    if (["kv", "watch", "config"].includes(workload)) expect(ofStudy.latency.value).toBeGreaterThan(300);
+    const { study, figures } = await measure({ system, workload, faults: ["pause"], faultSchedule }, 2);
+    expect(figures.outage.value).toBeCloseTo(4, 0);
+    // The latency may hide the stall, since clients that wait send nothing, so a study has to warn of that.
+    expect(loadFiguresOf(study, 0).isOpenLoop).toBe(false);
   });
 });
 
 it.each(["lock", "election"])(
-  "%s proves no outage and loses few waits if a follower dies",
+  "%s has no outage and no slow requests if a follower dies",
   async (workload) => {
     const faultSchedule = [{ at: 3, fault: "kill", target: "follower", duration: 3 }];
     const plan = { workload, seed: 5, nodes: 3, concurrency: 160, faults: ["kill"], faultSchedule };
-    const { study, ofStudy, ofNight } = await measure({ ...plan, availability: { outage: 0.5 } }, 0.25);
-    const failed = study.operations.filter(({ type }) => type === "info").length;
-    expect(failed).toBeGreaterThan(0);
-    for (const { unserved, latency, "longest-outage": longest } of [ofStudy, ofNight]) {
-      expect(unserved.value).toBeCloseTo((100 * failed) / (RATE * DURATION), 0);
-      expect(latency.value).toBeLessThan(100);
-      expect(longest.bounds?.least ?? longest.value).toBe(0);
-    }
+    const { figures } = await measure({ ...plan, availability: { outage: 0.5 } }, 0.25);
+    expect(figures.latency.value).toBeLessThan(100);
+    expect(figures["longest-outage"].value).toBeLessThan(0.1);
   },
 );
 
-it("a lost leader that no election replaces gives a lower bound of the failover", async () => {
+it("a lost leader that no election replaces has a failover as long as its fault", async () => {
   const faultSchedule = [{ at: 2, fault: "one-way", target: "leader", duration: 3 }];
   const plan = { nodes: 3, rate: 10, raftkv: { checkQuorum: false }, faults: ["one-way"], faultSchedule };
-  const { ofStudy } = await measure(plan, 0.25);
-  expect(ofStudy["leader-changes"].value).toBe(0);
-  expect(ofStudy.failover).toMatchObject({ value: expect.closeTo(3.1, 0), isLowerBound: true });
+  const { figures } = await measure(plan, 0.25);
+  expect(figures["leader-changes"].value).toBe(0);
+  expect(figures.failover).toEqual({ value: expect.closeTo(3.1, 0) });
 });
 
 it("a lost race is neither retried nor a success", async () => {
   const plan = { workload: "bank", workloadOptions: { accounts: 2 }, nodes: 3, rate: 100, duration: 1 };
-  const { study, ofStudy } = await measure(plan, 5);
+  const { study, figures } = await measure(plan, 5);
   const transfers = study.operations.filter(({ f }) => f === "transfer");
   const races = transfers.filter(({ error = "" }) => RACE.test(error)).length;
   expect(races).toBeGreaterThan(0.2 * transfers.length);
-  expect([study.requests.some(({ isRetried }) => isRetried), ofStudy.unserved.value]).toEqual([false, 0]);
-  expect(ofStudy["throughput.transfer"].value).toBeLessThanOrEqual(transfers.length - races);
+  expect([study.requests.some(({ isRetried }) => isRetried), figures.unserved.value]).toEqual([false, 0]);
+  expect(figures["throughput.transfer"].value).toBeLessThanOrEqual(transfers.length - races);
 });
 
 it.each([
@@ -178,30 +161,29 @@ it.each([
   ["slowdown", "leader", { delayMs: 3_000 }],
 ])("an outage under %s of %s is no failover", async (fault, target, value) => {
   const faultSchedule = [{ at: 1, fault, target, duration: 3, ...(value && { value }) }];
-  const { ofStudy } = await measure(
+  const { figures } = await measure(
     { nodes: 3, rate: 10, concurrency: 45, faults: [fault], faultSchedule },
     0.25,
   );
-  expect(ofStudy.failover).toBeUndefined();
+  expect(figures.failover).toBeUndefined();
 });
 
 it("a node that holds its requests until after the heal has not recovered at once", async () => {
   const faultSchedule = [{ at: 3, fault: "partition", target: "follower", duration: 2 }];
   const plan = { nodes: 3, rate: 10, concurrency: 60, faults: ["partition"], faultSchedule, duration: 9 };
-  const { study, ofStudy } = await measure({ ...plan, availability: { recovery: 0.05 } }, 150);
-  expect(study.run.result.validity).toBe("unknown");
+  const { figures } = await measure(plan, 150);
   // The node needs a round trip to the leader before it can respond.
-  expect(ofStudy.recovery.value).toBeGreaterThan(0.3);
+  expect(figures.recovery.value).toBeGreaterThan(0.3);
 });
 
 it("a leader that a client has asked for is no false election", async () => {
-  const { ofStudy } = await measure({ workload: "api", nodes: 3, rate: 0, duration: 4 }, 5);
-  expect([ofStudy["leader-changes"].value, ofStudy["false-elections"].value]).toEqual([1, 0]);
+  const { figures } = await measure({ workload: "api", nodes: 3, rate: 0, duration: 4 }, 5, ["latency"]);
+  expect([figures["leader-changes"].value, figures["false-elections"].value]).toEqual([1, 0]);
 });
 
 it.each(["lock", "mirror"])("%s without a rate serves all requests", async (workload) => {
-  const { ofStudy } = await measure({ workload, rate: 0, duration: 2 }, 5);
-  expect(ofStudy.unserved.value).toBe(0);
-  // The holders of a lock set its pace, whereas the writers of `mirror` never wait.
-  expect(ofStudy.throughput.isLowerBound === true).toBe(workload === "lock");
+  const { study, figures } = await measure({ workload, rate: 0, duration: 2 }, 5);
+  expect(figures.unserved.value).toBe(0);
+  // Clients that wait on purpose set the pace, so the throughput is no capacity.
+  expect(asCapacities(figures, study).throughput.isUnfinished).toBe(true);
 });

@@ -3,6 +3,7 @@
  * their length, timeout, rate and number of clients. Both must recover the programmed values, and neither may win.
  * A unit test beside the calibrations requires one for every metric.
  */
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,7 +15,7 @@ import type { Rated } from "../../src/campaign/tune/rating/rated.ts";
 import { remarksOn } from "../../src/campaign/tune/remarks.ts";
 import type { StudyInput } from "../../src/campaign/tune/study.ts";
 import { tune } from "../../src/campaigns.ts";
-import { Measured } from "../../src/metrics/measured.ts";
+import { MeasuredRun } from "../../src/metrics/measured-run.ts";
 import { metricOf } from "../../src/metrics/table.ts";
 import { measureOf } from "../../src/metrics/words.ts";
 import { builtins } from "../../src/registry.ts";
@@ -76,19 +77,14 @@ async function study(experiment: Experiment, loads: readonly Load[], fields: Par
   }));
 }
 
-/** A study that cannot see an outage end has to admit that. */
-function isExcused({ mayLackClients }: Experiment, load: Load, { readings }: Rated): boolean {
-  const samples = readings.flatMap((reading) => Object.values(reading.samples));
-  return mayLackClients?.(load) === true && samples.some(({ isRough }) => isRough);
+/** A load that overloads the store, or starves the owners of leases, measures something else or nothing. */
+function isExcused({ mayOverload }: Experiment, load: Load, { readings }: Rated): boolean {
+  const isStarved = readings.every(({ missing }) => missing?.["leases-lost"]?.includes("raise the rate"));
+  return mayOverload?.(load) === true || isStarved;
 }
 
-function errorOf(
-  name: string,
-  value: number,
-  [truth, resolution = 0]: Truth,
-  isLowerBound = false,
-): string[] {
-  const isClose = (isLowerBound ? value - truth : Math.abs(value - truth)) <= TOLERANCE * truth + resolution;
+function errorOf(name: string, value: number, [truth, resolution = 0]: Truth): string[] {
+  const isClose = Math.abs(value - truth) <= TOLERANCE * truth + resolution;
   return isClose ? [] : [`${name} is ${value}, and not ${truth}`];
 }
 
@@ -100,22 +96,15 @@ it.each(calibrations)("a study recovers the programmed values: $name", ({ name, 
     const limits = limit ? { [limit.metric]: limit.value } : {};
     for (const [i, own] of (await study(experiment, loads, { metrics, limits, seeds: 2 })).entries()) {
       if (isExcused(experiment, loads[i], own)) continue;
-      const isBound = experiment.mayOverload?.(loads[i]) && own.lowerBounds?.includes("throughput");
       const truths = Object.entries(experiment.truths(loads[i]));
       const [[, [, resolution]]] = truths;
-      // An outage within the jitter of the latency cannot be proven, so its bounds have to hold the truth.
-      const nearestTo = (metric: string, [truth]: Truth): number => {
-        const [value, most] = [own.figures[metric]?.value, own.upperBounds?.[metric]];
-        const mayBeHidden = 1_000 * truth <= 2 * (experiment.program.latencyMs ?? 0);
-        return mayBeHidden && most !== undefined ? Math.min(most, Math.max(value, truth)) : value;
-      };
       const errors = [
-        ...truths.flatMap(([metric, truth]) => errorOf(metric, nearestTo(metric, truth), truth, isBound)),
+        ...truths.flatMap(([metric, truth]) => errorOf(metric, own.figures[metric]?.value, truth)),
         ...outages.flatMap((truth, entry) =>
           ["typical", "longest"].flatMap((figure) =>
             errorOf(`the ${figure} outage of fault ${entry}`, own.outages?.[entry]?.[figure], [
               truth,
-              truth && resolution,
+              resolution,
             ]),
           ),
         ),
@@ -147,31 +136,6 @@ it("the median and the p99 latency recover the round trip of a study's network",
     expect(metrics.flatMap((metric) => errorOf(metric, figures[metric].value, [truth]))).toEqual([]);
   }));
 
-it.each([{}, { faultSchedule: [{ at: 2, fault: "pause", target: "follower" }] }])(
-  "a queue that outlasts the timeout is not taken for a low capacity: %j",
-  async (plan) => {
-    const program = { latencyMs: 40, capacity: 30 };
-    const experiment = { program, plan } as Experiment;
-    const loads = [
-      { concurrency: 12, rate: 0 },
-      { concurrency: 52, rate: 0 },
-      { concurrency: 200, rate: 90 },
-    ].map((load) => ({ ...load, duration: 6, timeout: 1 }));
-    const metrics = ["throughput"];
-    const rated = await study(experiment, loads, { metrics, goal: "throughput", seeds: 2 });
-    const [calm, congested, offered] = rated;
-    expect(errorOf("throughput", calm.figures.throughput.value, [program.capacity, 1])).toEqual([]);
-    expect(calm.lowerBounds).toBeUndefined();
-    expect(congested.figures.throughput.value).toBeLessThan(program.capacity / 2);
-    expect(congested.lowerBounds).toContain("throughput");
-    expect(congested.standing).toBeOneOf(["undecided", "doubtful"]);
-    expect(congested.obstacle).toContain("capacity is unknown");
-    expect(remarksOn({ metrics, limits: {} }, rated, []).join()).toContain(
-      `With ${congested.setting} and ${offered.setting}, requests waited until they timed out`,
-    );
-  },
-);
-
 it("a setting that cannot matter never wins", () =>
   forStories(cases({ quick: 2, long: 10 }), "irrelevant settings", async (dice) => {
     const { metrics, draw } = dice.oneOf(calibrations);
@@ -184,6 +148,7 @@ it("a setting that cannot matter never wins", () =>
         ? { ...load, concurrency: Math.max(load.concurrency, clientsFor(experiment, load)) }
         : load,
     );
+    if (loads.some((load) => experiment.mayOverload?.(load))) return;
     const [truths, others] = loads.map(experiment.truths);
     const goals = metrics.filter((metric) => truths[metric][0] === others[metric][0]);
     const rated = await study(experiment, loads, { metrics, goal: dice.oneOf(goals), seeds: 7 });
@@ -218,7 +183,9 @@ it.each(["leader-changes", "false-elections", "failover"])(
       for (const silence of ["probed", "total"] as const) {
         const fields = { metrics: [goal], goal, seeds: 7 };
         const conclusion = await studyOfStores([program, { ...program, silence }], [1], fields);
-        expect(summaryOfTuning(conclusion).headline, silence).toMatch(/^Undecided/);
+        // A failover needs only the leader that the fault hit.
+        const expected = goal === "failover" && silence === "probed" ? /are equivalent/ : /^Undecided/;
+        expect(summaryOfTuning(conclusion).headline, silence).toMatch(expected);
       }
     }),
 );
@@ -240,12 +207,7 @@ it.each([
         const load = { duration: "duration" in times ? duration : 10, rate: 20, timeout: 3 };
         const fields = { metrics: [metric], limits: { [metric]: limit }, seeds: 7 };
         const [{ keepsLimits, reason, story }] = await study(experiment, [load], fields);
-        // Without healthy requests, nothing shows how long an outage was.
-        const isOpen = metric === "outage" && flushEveryMs > 10 && keepsLimits === undefined;
-        if (isOpen && times.at === 0) expect(reason).toContain("start the first fault later");
-        else if (metric === "outage" && flushEveryMs === 10)
-          expect(reason).toMatch(/ 0 s, .* (rare events|too few to show that)/);
-        else expect(keepsLimits, `${reason}: ${story}`).toBe(flushEveryMs === 10);
+        expect(keepsLimits, `${reason}: ${story}`).toBe(flushEveryMs === 10);
       }
   }),
 );
@@ -313,12 +275,8 @@ it.each([1, 3, 20])(
 it("a load that is too slow to renew the leases keeps no limit on their loss", async () => {
   const experiment = { program: { latencyMs: 5 }, plan: LEASES } as Experiment;
   const fields = { metrics: ["leases-lost"], limits: { "leases-lost": 0 }, seeds: 2 };
-  const [{ reason }] = await study(
-    experiment,
-    [{ duration: 20, rate: 3, timeout: 3, concurrency: 12 }],
-    fields,
-  );
-  expect(reason).toContain("raise the rate");
+  const loads = [{ duration: 20, rate: 3, timeout: 3, concurrency: 12 }];
+  await expect(study(experiment, loads, fields)).rejects.toThrow("raise the rate");
 });
 
 it.each([0, 1])("events that never come keep no limit on the lag, with kept: %d", async (kept) => {
@@ -426,8 +384,8 @@ it("a store does not get a better mean outage by adding a short outage", () =>
     const programs = [0, dice.oneOf([400, 600])].map((ms) => ({ latencyMs: 5, failoversMs: [long, ms] }));
     const { study, rated } = await studyOfStores(programs, [0.5, 2.5], { metrics: ["outage"], seeds: 7 });
     const [sound, flawed] = rated.map(({ figures }) => figures.outage.value);
-    expect(flawed).toBeLessThan(sound);
-    expect(changesOf(study, rated[1], rated).map(({ verdict }) => verdict)).toEqual(["undecided"]);
+    expect(flawed).toBeGreaterThan(sound);
+    expect(changesOf(study, rated[1], rated).map(({ verdict }) => verdict)).toEqual(["worse"]);
   }));
 
 it("a fault under which the service was down is never shown as harmless", () =>
@@ -446,15 +404,15 @@ it("a fault under which the service was down is never shown as harmless", () =>
       [{ duration: 7, rate: 40, timeout: 1 }],
       fields,
     );
-    expect(outages[0]).toMatchObject({ longest: 0, isShared: true });
+    expect(outages[0].longest).toBeLessThan(0.15);
     expect([
-      ...errorOf("the first kill's outage", outages[1].typical, [length, 0.1]),
-      ...errorOf("the second kill's outage", outages[2].typical, [length - delay, 0.1]),
+      ...errorOf("the first kill's outage", outages[1].typical, [delay, 0.1]),
+      ...errorOf("the second kill's outage", outages[2].typical, [length, 0.1]),
     ]).toEqual([]);
     expect(keepsLimits).toBe(false);
   }));
 
-it("a run's report has the latencies of a night, which leave out handshakes", () =>
+it("a run's report has the latencies of a night", () =>
   forStories(cases({ quick: 2, long: 6 }), "reports", async (dice) => {
     const program = { latencyMs: dice.oneOf([5, 20]), connectMs: dice.oneOf([100, 300]) };
     const plan = {
@@ -463,10 +421,11 @@ it("a run's report has the latencies of a night, which leave out handshakes", ()
       duration: 3,
       rate: 30,
       concurrency: 6,
+      arrivalProcess: "steady",
       network: { latencyMs: 0.005 },
     };
     const run = await runInMemory(plan, { ...builtins, systems: [programmedStore(program, true)] });
-    const { value } = new Measured(run).samples(["latency-p99"])["latency-p99"];
+    const { value } = new MeasuredRun(run).figures(["latency-p99"]).figures["latency-p99"];
     const table = JSON.stringify(operationsPanel({ ...run, plan: parsePlan(plan) }));
     expect(errorOf("latency-p99", value, [program.latencyMs])).toEqual([]);
     expect(table).toContain(measureOf("latency-p99", value));

@@ -2,21 +2,29 @@
  * The law: what never finished cannot help a limit to hold. If a limit does not hold because something ends badly in a few
  * runs, it does not hold either if those runs never show how that thing ends.
  */
+
 import { describe, expect, it } from "vitest";
 import { watchChecker } from "../../checkers/watch/checker.ts";
 import { Budget } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import { type ProbeRecord, withProbes } from "../../core/history/probe-records.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { probesOf } from "../../core/timeline/testing/model-server.ts";
 import { latenciesByKind, watchLagsOf } from "../../src/campaign/tune/load/latencies.ts";
 import { rate } from "../../src/campaign/tune/rating/rate.ts";
 import { parseStudy } from "../../src/campaign/tune/study.ts";
-import { Measured } from "../../src/metrics/measured.ts";
+import { MeasuredRun } from "../../src/metrics/measured-run.ts";
 import { metricOf, metrics } from "../../src/metrics/table.ts";
 
 type Ending = "well" | "badly" | "never";
 type Line = readonly [second: number, rest: string];
 /** A run whose load goes from 0 s to 100 s. */
-type Story = (ending: Ending) => { lines: Line[]; trace?: object[]; verdicts?: object[] };
+type Story = (ending: Ending) => {
+  lines: Line[];
+  probes?: ProbeRecord[];
+  trace?: object[];
+  verdicts?: object[];
+};
 
 const call = (at: number, who: string | number, f: string, input: unknown, output: unknown): Line[] => [
   [at, `${who} invoke ${f} ${JSON.stringify(input)}`],
@@ -37,17 +45,11 @@ const heal = (at: number): Line[] => [
   [at, "nemesis ok heal-kill {}"],
 ];
 
-/** Reads go to the three nodes in turn. */
-function reads(isServed: (at: number, node: string) => boolean, until = 100): Line[] {
-  return Array.from({ length: 5 * until }, (_, i): Line[] => {
-    const [at, node] = [0.05 + i / 5, `n${1 + (i % 3)}`];
-    const end = isServed(at, node) ? "ok read 1" : "fail read ! UNAVAILABLE";
-    return [
-      [at, `${i}@${node} invoke read`],
-      [at + 0.01, `${i}@${node} ${end}`],
-    ];
-  }).flat();
+function probed(isServed: (at: number, node: string) => boolean): ProbeRecord[] {
+  return probesOf(100, ({ at, node }) => (isServed(at, node) ? {} : { error: "UNAVAILABLE" }));
 }
+/** The history names the nodes. */
+const reads = ["n1", "n2", "n3"].flatMap((node, i) => call(1, `${i}@${node}`, "read", null, 1));
 
 /** The first kill causes an outage of 8 s. The second outage takes 1 s, or 80 s, or begins just before the load ends. */
 const secondOutage: Story = (ending) => {
@@ -55,23 +57,17 @@ const secondOutage: Story = (ending) => {
   const isServed = (at: number): boolean => !(at > 2 && at < 10) && !(at > from && at < until);
   const successor = ending === "never" ? [] : [elected(until, "n3", 3)];
   return {
-    lines: [...reads(isServed), ...kill(2, "n1"), ...heal(12), ...kill(from, "n2")],
+    probes: probed(isServed),
+    lines: [...reads, ...kill(2, "n1"), ...heal(12), ...kill(from, "n2")],
     trace: [elected(0, "n1", 1), elected(10, "n2", 2), ...successor],
   };
 };
-
-const unobservedFault: Story = (ending) => ({
-  lines: [
-    ...reads((at) => at < 10 || at > (ending === "well" ? 11 : 95), ending === "never" ? 10 : 100),
-    ...kill(10, "n1"),
-  ],
-});
 
 const secondRecovery: Story = (ending) => {
   const [from, until] = { well: [17, 18], badly: [17, 97], never: [97, 100] }[ending];
   const isDown = (at: number): boolean => (at > 1 && at < 10) || (at > from - 1 && at < until);
   const faults = [...kill(1, "n1"), ...heal(2), ...kill(from - 1, "n1"), ...heal(from)];
-  return { lines: [...reads((at, node) => node !== "n1" || !isDown(at)), ...faults] };
+  return { lines: [...reads, ...faults], probes: probed((at, node) => node !== "n1" || !isDown(at)) };
 };
 
 const hangingRequests: Story = (ending) => ({
@@ -189,7 +185,7 @@ const uncertainAdd: Story = (ending) => ({
   ],
 });
 
-const OUTAGES = { "an outage": secondOutage, "a fault that no request followed": unobservedFault };
+const OUTAGES = { "an outage": secondOutage };
 const REQUESTS = { requests: hangingRequests };
 const STORIES: { readonly [metric: string]: { readonly [what: string]: Story } } = {
   "false-elections": { elections },
@@ -219,7 +215,7 @@ const STORIES: { readonly [metric: string]: { readonly [what: string]: Story } }
   "watch-errors": {},
 };
 
-function readingOf(metric: string, { lines, trace = [], verdicts }: ReturnType<Story>) {
+function readingOf(metric: string, { lines, probes, trace = [], verdicts }: ReturnType<Story>) {
   const sorted = lines.toSorted(([a], [b]) => a - b);
   const history = parseHistory(
     [...sorted, [100, "nemesis invoke heal-all"] as Line]
@@ -231,12 +227,13 @@ function readingOf(metric: string, { lines, trace = [], verdicts }: ReturnType<S
     phases: { load: 0, recovery: 100 * SECOND },
     verdicts: verdicts ?? (isOfWatches ? [watchChecker.check(history as never, new Budget(0))] : []),
   };
-  const options = { failuresAsTimeout: 5 * SECOND, skipsHarmlessFaults: true, duration: 100 * SECOND };
-  const measured = new Measured({ history, trace, result } as never, options);
+  const plan = { timeout: 5, duration: 100 };
+  const measured = new MeasuredRun({ plan, history: withProbes(history, probes), trace, result } as never);
   return {
     validity: "valid",
     summary: "",
-    samples: measured.samples([metric]),
+    samples: measured.figures([metric]).figures,
+    missing: measured.figures([metric]).missing,
     latencies: latenciesByKind(measured.requests),
     load: { timeout: 5 },
     ...(isOfWatches && { watchLags: watchLagsOf(measured) }),

@@ -45,10 +45,11 @@ it("excuses the accepted bug", async () => {
   expect(status).toBe(0);
 });
 
-it("finds a slowdown since the file of figures", async () => {
-  const { status, trend } = await night(30, [], "maxSlowdown: { latency: 20 }\nreference: reference.json\n");
-  expect(trend.slowdowns).toContainEqual(expect.objectContaining({ figure: "latency", exceeds: 20 }));
-  expect(status).toBe(1);
+it("does not pass a limit against the file of figures, whose latencies were measured in another way", async () => {
+  const limits = "maxSlowdown: { latency: 20 }\nreference: reference.json\n";
+  const { status, trend, declarations } = await night(30, [], limits);
+  expect([status, trend.slowdowns]).toEqual([2, []]);
+  expect(JSON.stringify(declarations)).toContain("in another way");
 });
 
 it("checks and reports a run in containers", async () => {

@@ -37,10 +37,9 @@ describe("four consecutive nights", () => {
     });
   });
 
-  it("are the reference of a slowdown", async () => {
+  it("are no reference for latencies, which they measured in another way", async () => {
     const { status, trend } = await project().night(30, false, 5000);
-    expect(status).toBe(1);
-    expect(trend.slowdowns).toContainEqual(expect.objectContaining({ figure: "latency", exceeds: 20 }));
+    expect([status, trend.slowdowns]).toEqual([0, []]);
   });
 
   it("are compared and served", async () => {
@@ -57,18 +56,7 @@ describe("four consecutive nights", () => {
 });
 
 describe("the nights of 0.8.0", () => {
-  const FIRST = "store/suites/nightly/2027-01-03-094155";
   const project = () => open("0.8.0/projects/nights");
-
-  it("are the reference of a slowdown, also after the first of them is deleted", async () => {
-    const { path, call } = project();
-    rmSync(join(path, FIRST), { recursive: true });
-    writeFileSync(join(path, "code.mjs"), "export const [delayMs, forgets] = [30, false];");
-    const { status, stdout } = await call("suite --jobs 1 --seed 3000 --json");
-    const { trend } = JSON.parse(stdout);
-    expect(trend.slowdowns).toContainEqual(expect.objectContaining({ figure: "latency", exceeds: 20 }));
-    expect(status).toBe(1);
-  });
 
   it("have a comparison with a commit beside them, which is served with its figures", async () => {
     const comparison = "comparisons/nightly/2027-01-03-094212";
@@ -84,8 +72,8 @@ describe("the nights of 0.8.0", () => {
     expect(await call("tune tuning.yaml --jobs 1 --json new.json")).toMatchObject({ status: 0 });
     expect(json("new.json").study).toMatchObject({ addsSeeds: true });
     expect(await call("compare store/tunings/rates/2027-01-03-094210 new.json")).toMatchObject({
-      status: 1,
-      stdout: expect.stringMatching(/^WORSE.*11\.4 ms/s),
+      status: 2,
+      stdout: expect.stringMatching(/^CANNOT TELL.*measured it in different ways.*11\.4 ms/s),
     });
   });
 });
@@ -124,15 +112,15 @@ describe("the committed files of 0.9.0", () => {
   });
 
   it("excuse the accepted bug", async () => {
-    const { status, tracked } = await night(10, ["drops"]);
-    expect(tracked).toContainEqual(expect.objectContaining({ id: ACCEPTED, accepted: "later" }));
-    expect(status).toBe(0);
+    const { tracked } = await night(10, ["drops"]);
+    expect(tracked).toContainEqual(
+      expect.objectContaining({ id: ACCEPTED, accepted: "later", fails: false }),
+    );
   });
 
-  it("are the reference of a slowdown", async () => {
+  it("leave a limit unchecked, since their file of figures was measured in another way", async () => {
     const { status, trend } = await night(30, []);
-    expect(trend.slowdowns).toContainEqual(expect.objectContaining({ figure: "latency", exceeds: 20 }));
-    expect(status).toBe(1);
+    expect([status, trend.slowdowns, trend.unchecked]).toEqual([2, [], ["latency"]]);
   });
 });
 

@@ -30,6 +30,7 @@ const UNREAD = /\/begun\.jsonl$|\/baselines\.json$|^campaigns\/hunt-.*\/trials\.
 /** Where a stored field is today. A field is named by its file and its path, as in "result.json/faults/0/bites". */
 const MOVED: readonly (readonly [RegExp, string])[] = [
   [/bites$/, "hits"],
+  [/(\/samples\/[^/]+)\/isLowerBound$/, "$1/isUnfinished"],
   [/\/toothless\//, "/ineffectiveFaults/"],
   [/^(trials.jsonl\/\d+)\/failure\//, "$1/failures/0/"],
 ];

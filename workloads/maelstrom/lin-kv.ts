@@ -10,8 +10,10 @@ import {
   registerFunctions,
   registerLoad,
   registerOptions,
+  registerProbes,
   registerStandIns,
   requireWeight,
+  SPARE_KEY,
 } from "../generic/register-load.ts";
 import { readingBack } from "../read-back.ts";
 import {
@@ -43,6 +45,7 @@ export const linKv = maelstromWorkload(
         registerLoad(options, run),
       ),
       readBack: readingBack(durable, (keys) => onEachReplica(run.nodes.length, readsOf(keys), ATTEMPTS)),
+      prober: { probes: registerProbes.map((probe) => ({ ...probe, spareKey: SPARE_KEY })) },
       checkers: [linearizable, durable],
       handlers,
     };

@@ -36,6 +36,7 @@ export interface Load<S extends Signature>
   extends Pick<
     Workload<S, unknown>,
     | "functions"
+    | "prober"
     | "generator"
     | "final"
     | "readBack"

@@ -7,7 +7,7 @@ import type { History, Operation } from "../../history/history.ts";
 import { probedIn } from "../../history/probed.ts";
 import type { Omission } from "../../scope.ts";
 import { calmPeriods, periodAt } from "../../timeline/periods.ts";
-import { hasResult, isRequest } from "../../timeline/requests.ts";
+import { hasResult, isUnasked } from "../../timeline/requests.ts";
 import type { EndingScene } from "../ending.ts";
 import { IN_A_ROW, RECENT } from "./stopped-functions.ts";
 
@@ -19,7 +19,7 @@ export function failingIn(history: History): Operation[] {
   const healed = history.nemesis.findLast(({ f }) => f === "heal-all")?.index ?? Infinity;
   const calm = calmPeriods(history);
   const hasFailed = (each: Operation): boolean =>
-    each.type !== "ok" && STATUS.test(each.error ?? "") && isRequest(each) && !hasResult(each);
+    each.type !== "ok" && STATUS.test(each.error ?? "") && !isUnasked(each.error ?? "") && !hasResult(each);
   const load = history.client.filter(({ invokeIndex }) => invokeIndex < healed);
   const servedUntil = new Map(
     load.flatMap((each) => (each.type === "ok" ? [[each.askedNode, each.invokeTime]] : [])),

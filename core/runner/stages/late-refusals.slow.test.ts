@@ -43,20 +43,15 @@ it.each(["set", "unprobed"])(
 it.each(["set", "unprobed"])(
   "passes a store that makes room in time under the workload %s",
   async (workload) => {
-    expect(await resultOf(workload, "no space left", 20)).toMatchObject({
-      validity: "valid",
-      longestOutage: { error: "no space left" },
-    });
+    expect(await resultOf(workload, "no space left", 20)).toMatchObject({ validity: "valid" });
   },
 );
 
 it("lets a store be sold out, unless the workload's write is unconditional", async () => {
   expect(await resultOf("unprobed", "sold out", Infinity)).toMatchObject({
     validity: "valid",
-    longestOutage: null,
   });
   expect(await resultOf("set", "sold out", Infinity)).toMatchObject({
     validity: "invalid",
-    longestOutage: { f: "add" },
   });
 });

@@ -3,17 +3,21 @@
  *
  * - A requested kind of fault has not counted yet, so that bad luck would make the run vacuous.
  * - Random faults may have kept an operation from ever succeeding, which would make the verdict unknown.
- * - The plan measures outages or recoveries, and the system does not serve. An outage that nobody sees end has no length.
+ * - The probes show that the system does not serve yet. Faults end as planned meanwhile, and a system that cannot recover
+ *   under load must not be helped by its end.
  */
+
 import type { Fault } from "../../fault.ts";
 import type { Context, OpGenerator, Step } from "../../generator/generator.ts";
 import { Wrapper } from "../../generator/wrappers.ts";
 import { faultCall } from "../../history/fault-call.ts";
 import type { Nanos, Signature } from "../../history/op.ts";
+import { isProbed } from "../../plan/measured.ts";
 import type { Plan, PlanInput } from "../../plan.ts";
 import { SECOND } from "../../runtime/runtime.ts";
+import { LONGEST_WAIT } from "../prober.ts";
 
-/** The longest wait for the first two cases together, and for the third. */
+/** The longest wait for the first two cases together. */
 const MAX_OVERTIME: Nanos = 60 * SECOND;
 /** Even a short load waits so long for its faults, which may need an election or two. */
 const MIN_FOR_FAULTS: Nanos = 10 * SECOND;
@@ -27,8 +31,8 @@ export function overtimeForFaults({ duration, roundsPerBoot, maxOvertime }: Plan
   return Math.min(MAX_OVERTIME, Math.max(MIN_FOR_FAULTS, Math.round(duration * SECOND)));
 }
 
-export function overtimeForOutages({ availability: { awaits, outage, recovery } }: Plan): Nanos {
-  return (awaits ?? outage ?? recovery) === undefined ? 0 : MAX_OVERTIME;
+export function overtimeForOutages(plan: Plan): Nanos {
+  return isProbed(plan) ? LONGEST_WAIT : 0;
 }
 
 /** Whether a schedule only has optional entries, as those that a hunt draws. It gets overtime if the plan sets `maxOvertime`. */

@@ -19,7 +19,7 @@ export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage
     // A store that has not taken a write yet begins its load again instead.
     lacksSuccess: () =>
       !run.store?.isPremature && failingFunctions(recording.events).some((f) => !workload.isGenerated?.(f)),
-    isServing: () => test.isServingAgain?.(plan, recording.history(), recording.hasUnservedProbe) ?? true,
+    isServing: () => recording.prober?.isSettled() ?? true,
   };
   // A client with a session moves as a whole, since no other client can repeat its request.
   const paced = test.mover ? { ...plan, clientFailover: false } : plan;

@@ -1,4 +1,4 @@
-/** The first stage of every run: it waits for the nodes, lets the workload prepare its data, and may connect the clients. */
+/** The first stage of every run: it waits for the nodes, lets the workload prepare its data, and may connect the clients and start the probes. */
 import type { NodeId } from "../../history/op.ts";
 import { SECOND } from "../../runtime/runtime.ts";
 import { UsageError } from "../../usage-error.ts";
@@ -14,7 +14,9 @@ export function setup(run: OngoingRun): RunStage {
   const { cluster, recording, runtime } = run;
   const { workload, skipped, skip, preload } = run.test;
   return {
-    limit: (preload?.limit ?? 0) + (recording.preparesClients ? recording.timeout("") : 0),
+    limit:
+      (preload?.limit ?? 0) +
+      [recording.preparesClients, recording.prober].filter(Boolean).length * recording.timeout(""),
     async play() {
       await cluster.ready(cluster.nodes);
       if (workload.setup !== undefined) await retry(workload.setup.bind(workload), run);
@@ -22,6 +24,7 @@ export function setup(run: OngoingRun): RunStage {
       if (preload)
         await preload.write({ cluster, runtime, nodes: recording.nodes, isOver: () => recording.isClosed });
       if (recording.preparesClients) await recording.prepareClients();
+      if (recording.prober) await recording.prober.start(recording.timeout(""));
       run.enter("load");
       run.announce("load");
       return "continue";

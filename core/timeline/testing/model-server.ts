@@ -1,6 +1,8 @@
 /** Histories of a model system, whose outages are known. Times are in seconds. */
+
 import { History } from "../../history/history.ts";
 import { type Json, NEMESIS, type Op } from "../../history/op.ts";
+import type { ProbeRecord } from "../../history/probe-records.ts";
 
 export interface Request {
   readonly at: number;
@@ -19,7 +21,7 @@ export interface Response {
 
 type NemesisCall = readonly [at: number, f: string, evidence?: Json];
 
-export const LATENCY = 0.002;
+const LATENCY = 0.002;
 export const TIMEOUT: Response = { took: 5, error: "timed out", type: "info" };
 
 /** A request every `gap` seconds. The kinds take turns, and each kind goes to the nodes in turn. */
@@ -31,22 +33,16 @@ export function steady(until: number, gap: number, nodes = ["n1"], kinds = ["rea
   }));
 }
 
-/** Each client waits for its response and then thinks, so the load stops while all requests hang. */
-export function closedLoop(
-  until: number,
-  clients: readonly string[],
-  next: () => { readonly f: string; readonly think: number },
-  respond: (request: Request) => Response,
-): Request[] {
-  return clients.flatMap((node) => {
-    const requests: Request[] = [];
-    for (let at = next().think; at < until;) {
-      const { f, think } = next();
-      requests.push({ at, f, node });
-      at += (respond({ at, f, node }).took ?? LATENCY) + think;
-    }
-    return requests;
-  });
+/** The records of a prober that sends a write and a read to each of three nodes every 0.1 s. */
+export function probesOf(until: number, respond: (request: Request) => Response): ProbeRecord[] {
+  return Array.from({ length: Math.round(30 * until) }, (_, turn) => turn).flatMap((turn) =>
+    ["write", "read"].map((kind): ProbeRecord => {
+      const [due, node] = [turn / 30, `n${1 + (turn % 3)}`];
+      const { took = LATENCY, error, type } = respond({ at: due, f: kind, node });
+      const isRefused = error !== undefined && type !== "info";
+      return { kind, node, due, sent: due, end: due + took, ok: !error, ...(isRefused && { refused: true }) };
+    }),
+  );
 }
 
 export function killed(nodes: readonly string[], from: number, until: number, fault = "kill"): NemesisCall[] {

@@ -2,16 +2,18 @@
 
 import { z } from "zod";
 import { Clocks } from "../../../core/cluster/waits.ts";
+import { injectedIn } from "../../../core/history/fault-spans.ts";
 import { numberOr, ValiditySchema } from "../../../core/result/schemas.ts";
 import { RunResultFields } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { isInferred } from "../../../core/runner/store/leaders.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { lowerMedian } from "../../../core/statistics.ts";
-import { isPrecise } from "../../../core/timeline/outages.ts";
-import { timelineOf } from "../../../core/timeline/timeline.ts";
+import { periodsWithoutMajority } from "../../../core/timeline/majority.ts";
+import { loadPeriods, overlapWith } from "../../../core/timeline/periods.ts";
 import { overtakenCommitsIn } from "../../../nemesis/dependency/slow-commit.ts";
-import { electionsAmong, leadersOf } from "../../../reports/explain/leadership.ts";
+import { electionsAmong } from "../../../reports/explain/leadership.ts";
+import { leadersIn, lossesOfLeader } from "../../metrics/leaders.ts";
 import { resultOf, TrialResultFields } from "../trial.ts";
 import { Cost } from "./cost.ts";
 import { featuresOf } from "./features.ts";
@@ -84,16 +86,26 @@ export function observe(
   };
 }
 
-/** How many leaders were elected after the run's first fault, and the median time of the failovers that its clients measured. */
+/**
+ * How many leaders were elected after the run's first fault, and the median time from the loss of a leader until such an
+ * election. A hunt has no probes, and needs this time only to choose the length of its faults.
+ */
 export function failoversIn(run: Run): { elections: number; failoverSeconds?: number } {
-  const timeline = timelineOf(run.history);
-  const elections = electionsAmong(leadersOf(run, run.history.end)).filter(
-    (time) => time > (timeline.faults[0]?.from ?? Infinity),
+  const [faults, leaders] = [injectedIn(run.history), leadersIn(run)];
+  const elections = electionsAmong(leaders).filter((time) => time > (faults[0]?.from ?? Infinity));
+  // Asking the nodes may find a leader long after its election, such as when the next fault is aimed.
+  const found = leaders.flatMap(({ from, end, isElected }) =>
+    end === "fell silent" && !isElected ? from : [],
   );
-  const lengths = timeline
-    .failovers(elections)
-    .filter(isPrecise)
-    .map(({ length }) => length / SECOND);
+  const withoutMajority = periodsWithoutMajority(run.history, faults);
+  const lengths = lossesOfLeader(run, leaders, faults).flatMap(({ from }) => {
+    const until = elections.find((time) => time > from) ?? Infinity;
+    const isOwn =
+      until < (faults.find((next) => next.from > from)?.from ?? loadPeriods(run.history)[0]?.until ?? 0);
+    const isClear =
+      isOwn && !found.includes(until) && overlapWith(withoutMajority, { from, until }).length === 0;
+    return isClear ? (until - from) / SECOND : [];
+  });
   return {
     elections: elections.length,
     ...(lengths.length > 0 && { failoverSeconds: lowerMedian(lengths) }),

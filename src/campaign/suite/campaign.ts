@@ -32,7 +32,7 @@ import {
   reopenDirectory,
   resumeLine,
 } from "../lifecycle.ts";
-import { withMeasuredLoad } from "../measured-load.ts";
+import { withMeasuredLoad, withProbes } from "../measured-load.ts";
 import type { Progress, Tally } from "../progress.ts";
 import { requireSameProject, requireSameSetup } from "../same-code.ts";
 import type { Sighted } from "../sighted.ts";
@@ -42,7 +42,7 @@ import { secondsForRealScripts } from "./bugs/script-runs.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
 import { requireTestable } from "./idle.ts";
-import { requireLimits } from "./limits/declared.ts";
+import { limitsOn, requireLimits } from "./limits/declared.ts";
 import type { RunCells } from "./limits/measuring.ts";
 import { requireReplaceable } from "./limits/stored-figures.ts";
 import { isSuiteFile } from "./named.ts";
@@ -126,12 +126,14 @@ async function runnableCells(suite: Suite, session: SuiteSession): Promise<reado
       message: "--jobs has no effect: these real clusters run one at a time",
     });
   await requireQueue(session);
-  return cells.map((cell) => measuring(cell, session));
+  return cells.map((cell) => measuring(cell, suite, session));
 }
 
-function measuring(cell: Cell, { project }: SuiteSession): Cell {
-  const isWanted = isMeasured(cell) && cell.impossible === undefined;
-  return isWanted ? { ...cell, plan: withMeasuredLoad(cell.plan, project) } : cell;
+/** Extra traffic can hide bugs, so a test has probes only if a limit rests on them. */
+function measuring(cell: Cell, suite: Suite, { project }: SuiteSession): Cell {
+  if (!isMeasured(cell) || cell.impossible !== undefined) return cell;
+  const isLimited = limitsOn(cell, suite).some(({ metric }) => metric.awaits !== undefined);
+  return { ...cell, plan: withMeasuredLoad(isLimited ? withProbes(cell.plan, project) : cell.plan, project) };
 }
 
 /** Makes the further runs that the limits of a night need. They are neither recorded nor shown. */
@@ -143,7 +145,7 @@ function furtherRuns(directory: SuiteDirectory, session: SuiteSession): RunCells
   return async (cells, seconds) => {
     const run = new SuiteRun(
       directory,
-      cells.map((cell) => measuring(cell, session)),
+      cells.map((cell) => measuring(cell, directory.suite, session)),
       quiet,
       seconds,
     );

@@ -8,8 +8,8 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import { meanOf, median, sumOf } from "../../../core/statistics.ts";
 import { amount, lasting, listed } from "../../../reports/html/format.ts";
 import { describeUnavoidable } from "../../../reports/longest-outage.ts";
-import { Measured } from "../../metrics/measured.ts";
-import { isGuessed, upperBoundOf } from "../../metrics/rough-outages.ts";
+import { MeasuredRun } from "../../metrics/measured-run.ts";
+import { failoversIn } from "../../metrics/outages.ts";
 import { mostIn } from "../../metrics/statistics/pairs.ts";
 import { COMPARED, WATCHED } from "../../metrics/table.ts";
 import { accountsOf } from "./accounts.ts";
@@ -24,7 +24,7 @@ export const CellFigures = z
     operations: z.number(),
     /** How many faults were injected. */
     faults: z.number(),
-    /** The longest time for which no node served some kind of operation, in seconds. */
+    /** The longest gap between successful probes, in seconds. */
     longestOutage: z.number().exactOptional(),
     /** For how many of those seconds the faults left no majority. */
     unavoidableOutage: z.number().exactOptional(),
@@ -45,27 +45,15 @@ export const CellFigures = z
 export type CellFigures = z.infer<typeof CellFigures>;
 
 export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" | "isWhole"> {
-  const measured = new Measured(run);
-  const { timeline } = measured;
-  const failovers = measured.finishedFailovers.filter((each) => !isGuessed(each));
-  const longest = timeline.longestOutage;
-  const hasOutage = !run.result.onlyObserves && (longest !== undefined || measured.faults.length > 0);
-  const samples = Object.entries(
-    measured.samples([...COMPARED.map(({ name }) => name), ...(hasOutage ? ["longest-outage"] : [])]),
-  );
-  const lowerBounds = samples.flatMap(([metric, { isLowerBound }]) => (isLowerBound ? metric : []));
-  const isRough = lowerBounds.includes("longest-outage");
+  const measured = new MeasuredRun(run);
+  const own = measured.figures([...COMPARED.map(({ name }) => name), "longest-outage"]).figures;
+  const lowerBounds = Object.keys(own).filter((metric) => own[metric]?.isUnfinished);
+  const longest = "longest-outage" in own ? run.result.longestOutage : undefined;
   const figures = {
-    ...Object.fromEntries(samples.map(([metric, { value }]) => [metric, value])),
-    ...Object.fromEntries(
-      samples.flatMap(([metric, { most }]) => (most === undefined ? [] : [[upperBoundOf(metric), most]])),
-    ),
-    ...(hasOutage && {
-      "unavoidable-outage": longest ? timeline.unavoidable(longest) / SECOND : 0,
-      ...(longest && timeline.isOfLoneNode(longest) && { "lone-node-outages": 1 }),
-      "rough-outages": Number(isRough),
-    }),
-    ...(failovers.length > 0 && { failovers: failovers.length }),
+    ...Object.fromEntries(Object.entries(own).map(([metric, { value }]) => [metric, value])),
+    ...(longest && { "unavoidable-outage": longest.unavoidable / SECOND }),
+    ...(longest?.isOfLoneNode && { "lone-node-outages": 1 }),
+    ...("failover" in own && { failovers: failoversIn(measured).length }),
   };
   const { validity, phases, nodeEnds } = run.result;
   const isWhole =
@@ -101,7 +89,7 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
     ...(worst && { longestOutage }),
     ...(unavoidableOutage > 0 && { unavoidableOutage }),
     ...(worst?.["lone-node-outages"] === 1 && { isOfLoneNode: true }),
-    ...(valuesOf("rough-outages", made).includes(1) && { isOutageLowerBound: true }),
+    ...(made.some((trial) => trial.lowerBounds?.includes("longest-outage")) && { isOutageLowerBound: true }),
     ...(failovers > 0 && { failovers }),
     ...(unserved !== undefined && { unserved }),
     medians: Object.fromEntries(medians.filter(([, value]) => !Number.isNaN(value))),

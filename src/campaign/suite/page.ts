@@ -11,7 +11,6 @@ import { nightBody } from "../../../reports/night/page.ts";
 import { NIGHT_STYLE } from "../../../reports/night/style.ts";
 import { hardlyUsed, USES_STYLE, usesFigure } from "../../../reports/summary/uses.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
-import { methodOf } from "../../metrics/methods.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../metrics/table.ts";
 import { nanosOf } from "../../metrics/words.ts";
 import type { Kept } from "../../store/campaign-files.ts";
@@ -214,8 +213,7 @@ function historiesOf(
     const values = nights.map(({ summary, cells }) => {
       const past = cells.get(id);
       const isAlike =
-        past?.tested?.place === tested?.place &&
-        methodOf(figure, summary.methods, tested) === methodOf(figure, methods, tested);
+        past?.tested?.place === tested?.place && summary.methods?.[figure] === methods?.[figure];
       const isMeasured = !past?.figures?.lowerBounds?.includes(figure);
       return isAlike && isMeasured ? nanosOf(figure, past?.figures?.medians[figure]) : undefined;
     });

@@ -7,15 +7,12 @@ import { z } from "zod";
 import { digestOf } from "../../../cluster/digest.ts";
 import { isObject } from "../../../core/history/json.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { upperBoundOf } from "../../metrics/rough-outages.ts";
 import { WATCHED } from "../../metrics/table.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import type { Shelf } from "../../store/campaign-files.ts";
 import { OutsideCode } from "./outside-code.ts";
 import { type Cell, cellsOf, isSimulated, type Suite } from "./suite.ts";
 import { hasFigures, type Trial } from "./trial.ts";
-
-const STORED = [...WATCHED, ...WATCHED.map(upperBoundOf)];
 
 /** What one run has measured. */
 export const Measurement = z.object({
@@ -78,7 +75,7 @@ export function isMeasured(cell: Cell): boolean {
 /** The figures are rounded as they are stored. */
 export function measurementOf(trial: Trial): Measurement {
   const { seed, figures = {}, lowerBounds } = trial;
-  const rounded = STORED.flatMap((name) =>
+  const rounded = WATCHED.flatMap((name) =>
     name in figures ? [[name, Number(figures[name]?.toPrecision(4))]] : [],
   );
   return hasFigures(trial)
@@ -106,9 +103,7 @@ export function readingsOf(
     const bounds = (name: string) =>
       runs.flatMap(({ seed, lowerBounds }) => (lowerBounds?.includes(name) ? seed : []));
     const cutOff = WATCHED.filter((name) => bounds(name).length > 0);
-    const figures = Object.fromEntries(
-      [...WATCHED, ...cutOff.map(upperBoundOf)].map((name) => [name, readings(name)]),
-    );
+    const figures = Object.fromEntries(WATCHED.map((name) => [name, readings(name)]));
     const lowerBounds = Object.fromEntries(cutOff.map((name) => [name, bounds(name)]));
     return runs.length === 0
       ? []

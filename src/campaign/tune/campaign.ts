@@ -12,8 +12,9 @@ import { fewestSeeds } from "../../metrics/statistics/ratio.ts";
 import { kindOf, metricOf } from "../../metrics/table.ts";
 import { whyUnmeasurable } from "../../metrics/unmeasurable.ts";
 import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
-import { onlyObserves, operationsOfPlan } from "../../run/assemble.ts";
+import { declaresProbes, onlyObserves, operationsOfPlan } from "../../run/assemble.ts";
 import type { Spent } from "../../run/cpu-budget.ts";
+import { probeIntervalOf, requireResolution } from "../../run/prober.ts";
 import { requireRunnable, resolve, withDefaults, withSystem } from "../../run/resolve.ts";
 import { whyUnseen } from "../../run/unseen-metrics.ts";
 import type { Shard } from "../../settings/shard.ts";
@@ -208,6 +209,7 @@ function requireData(study: Study, candidates: readonly Candidate[], project: Re
       faults: project.faults,
       operations: operationsOfPlan(plan, project),
       onlyObserves: onlyObserves(plan, project),
+      hasProbes: declaresProbes(plan, project),
     };
   });
   for (const metric of new Set([...decisive(study), ...study.metrics])) {
@@ -221,6 +223,9 @@ function requireData(study: Study, candidates: readonly Candidate[], project: Re
     const reasons = planned.map(({ plan, ...context }) => whyUnmeasurable(metric, plan, context));
     if (reasons.every(Boolean)) throw withoutData(study, metric, reasons[0] as string);
   }
+  for (const [metric, limit] of Object.entries(study.limits))
+    for (const { plan } of metricOf(metric).awaits ? planned : [])
+      requireResolution(`${study.name}: ${metric}`, limit, probeIntervalOf(plan, systemOf(plan, project)));
   if (planned.some(({ operations }) => operations === undefined)) return;
   const known = [...new Set(planned.flatMap(({ operations = [] }) => operations))];
   const unknown = study.metrics.find((metric) => ![undefined, ...known].includes(kindOf(metric)));
@@ -418,7 +423,9 @@ export class Tuning
       const sent = [...this.results.values()].flatMap(({ scope }) => scope?.checked ?? []);
       const kinds = [...new Set(sent.flatMap(({ kind, what }) => (kind === "operation" ? what : [])))];
       const made = kindOf(metric) === undefined ? "" : `, whose operations were ${listed(kinds)}`;
-      const why = `${metric} has no data in the first ${PROBING_SEEDS} seeds${made}. It needs ${metricOf(metric).needs}`;
+      const missing = [...this.results.values()].map((reading) => reading.missing?.[metric]).find(Boolean);
+      const cause = missing ? `, since ${missing}` : `. It needs ${metricOf(metric).needs}`;
+      const why = `${metric} has no data in the first ${PROBING_SEEDS} seeds${made}${cause}`;
       throw withoutData(this.#study, metric, why);
     }
     const { length } = this.#candidates;

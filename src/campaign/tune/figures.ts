@@ -2,11 +2,11 @@
 
 import type { Interval } from "../../../core/statistics.ts";
 import { sumOf } from "../../../core/statistics.ts";
-import { isLagOpen } from "../../metrics/measurements.ts";
-import { atWorst, type Sample } from "../../metrics/metric.ts";
+import type { Figure } from "../../metrics/metric.ts";
 import { fewestPairs, interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
 import { roomForRareRuns, SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
 import { kindOf, metricOf, possible } from "../../metrics/table.ts";
+import { isLagOpen } from "../../metrics/watches.ts";
 import { PooledLatencies } from "./load/latencies.ts";
 import { type Curve, type Curves, meanCurves } from "./load/profile.ts";
 import type { Reading } from "./reading.ts";
@@ -31,33 +31,19 @@ export function figuresOf(
   const ofKinds = readings.flatMap(({ samples }) => Object.keys(samples)).filter(isAsked);
   const figures: { [metric: string]: Interval } = {};
   const lowerBounds: string[] = [];
-  const upperBounds: { [metric: string]: number } = {};
   for (const metric of new Set([...withLeaderChanges(metrics), ...ofKinds.sort()])) {
     const own = readings.filter(({ samples }) => metric in samples);
     if (own.length === 0) continue;
-    const estimateOf = (some: readonly Reading[]): Estimate =>
-      maximumOf(metric, some) ??
-      percentileOf(metric, some) ??
-      lagOf(metric, some) ??
-      estimatedMean(metric, some, isNeeded(metric));
-    const [estimate, isLowerBound] = estimateOf(own);
+    const [estimate, isLowerBound] =
+      maximumOf(metric, own) ??
+      percentileOf(metric, own) ??
+      lagOf(metric, own) ??
+      estimatedMean(metric, own, isNeeded(metric));
     figures[metric] = estimate;
-    if (!isLowerBound) continue;
-    lowerBounds.push(metric);
-    const worst = worstReadings(metric, own);
-    if (worst === undefined) continue;
-    const [{ value, high }] = estimateOf(worst);
-    upperBounds[metric] = value;
-    figures[metric] = { ...estimate, high };
+    // A run that could not see the metric may have had any value.
+    if (isLowerBound || readings.some(({ missing }) => missing?.[metric])) lowerBounds.push(metric);
   }
-  return { figures, lowerBounds, ...(Object.keys(upperBounds).length > 0 && { upperBounds }) };
-}
-
-/** The runs with the greatest values that they may stand for. Undefined unless each lower bound has such a value. */
-function worstReadings(metric: string, readings: readonly Reading[]): Reading[] | undefined {
-  const samples = readings.map(({ samples }) => samples[metric] as Sample);
-  if (samples.every(({ most }) => most === undefined) || hasBound(samples.map(atWorst))) return undefined;
-  return readings.map((each, i) => ({ ...each, samples: { [metric]: atWorst(samples[i] as Sample) } }));
+  return { figures, lowerBounds };
 }
 
 /**
@@ -73,14 +59,13 @@ const REACH = { early: 2, maximum: 1.5, other: 1.3 };
 export function forLimits({ addsSeeds, limits }: Study, own: Figures, seeds: number): Figures {
   const figures = { ...own.figures };
   for (const [metric, { value, low, high }] of Object.entries(figures)) {
-    const most = own.upperBounds?.[metric] ?? value;
-    if (!(metric in limits) || most === 0) continue;
+    if (!(metric in limits) || value === 0) continue;
     const late = metricOf(metric).isMaximum ? REACH.maximum : REACH.other;
     const reach = !addsSeeds ? 1 : seeds < SEEDS_FOR_RARE_EVENTS ? REACH.early : late;
     figures[metric] = possible(metric, {
       value,
       low: value - reach * (value - low),
-      high: Math.max(most + reach * (high - most), roomOf(metric, seeds) * high),
+      high: Math.max(value + reach * (high - value), roomOf(metric, seeds) * high),
     });
   }
   return { ...own, figures };
@@ -118,8 +103,8 @@ export function curvesOfAll(readings: readonly Reading[]): Curves {
 type Estimate = readonly [Interval, isLowerBound: boolean];
 
 /** What one run has not seen could raise a mean or a maximum by any amount. */
-function hasBound(samples: readonly Sample[]): boolean {
-  return samples.some(({ isLowerBound }) => isLowerBound);
+function hasBound(samples: readonly Figure[]): boolean {
+  return samples.some(({ isUnfinished }) => isUnfinished);
 }
 
 function unbounded(value: number): Interval {

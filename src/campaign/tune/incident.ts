@@ -2,12 +2,16 @@
  * A share, a rate or a percentile covers the whole load, so a longer run would make any scheduled incident look harmless.
  * A limit on such a metric therefore also has to hold for the time of the faults alone.
  */
+
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { Interval } from "../../../core/statistics.ts";
+import { longGapsIn } from "../../../core/timeline/gaps.ts";
 import { type Period, union } from "../../../core/timeline/periods.ts";
-import type { Measured } from "../../metrics/measured.ts";
+import type { MeasuredRun } from "../../metrics/measured-run.ts";
+import { failoversIn } from "../../metrics/outages.ts";
 import { kindOf, metricOf } from "../../metrics/table.ts";
 import { figuresOf, forLimits } from "./figures.ts";
+import { asCapacities } from "./load/keeping-up.ts";
 import { type Latencies, latenciesByKind, PooledLatencies, watchLagsOf } from "./load/latencies.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
@@ -19,11 +23,11 @@ const SHORTEST_INCIDENT = SECOND;
 type Incident = NonNullable<Reading["duringFaults"]>;
 type Demands = Pick<Study, "limits"> & { readonly goal?: string | undefined };
 
-export function incidentOf(measured: Measured, wanted: readonly string[]): Incident {
-  const { faults, timeline, sentUntil } = measured;
+export function incidentOf(measured: MeasuredRun, wanted: readonly string[]): Incident {
+  const { faults, run, sentUntil } = measured;
   const diluted = wanted.filter((name) => metricOf(name).isDiluted);
   const partOf = (periods: readonly Period[]): Incident["all"] => ({
-    samples: measured.samples(diluted, periods),
+    samples: asCapacities(measured.figures(diluted, periods).figures, measured, periods),
     latencies: latenciesByKind(measured.requestsIn(periods)),
     ...(diluted.some((name) => metricOf(name).lagPercentile) && {
       watchLags: watchLagsOf(measured, periods),
@@ -38,9 +42,9 @@ export function incidentOf(measured: Measured, wanted: readonly string[]): Incid
   const outside = (gaps: readonly Period[]): Incident["all"] => partOf(gaps.reduce(without, all));
   return {
     all: partOf(all),
-    outsideOutages: outside(timeline.outages),
+    outsideOutages: outside(longGapsIn(run.history.columns.probes ?? [])),
     ...(wanted.includes("failover") && {
-      outsideFailovers: outside([...measured.finishedFailovers, ...measured.unfinishedFailovers]),
+      outsideFailovers: outside(failoversIn(measured)),
     }),
   };
 }
@@ -110,22 +114,17 @@ export function withIncident(
       parts.length,
     );
     const [ofLoad, during] = [whole.figures[metric], own.figures[metric]];
-    const severity = ({ low, value, high }: Interval, { lowerBounds, upperBounds }: Figures): number => {
+    const severity = ({ low, value, high }: Interval, { lowerBounds }: Figures): number => {
       // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.
-      const isOpen = lowerBounds?.includes(metric) && upperBounds?.[metric] === undefined;
+      const isOpen = lowerBounds?.includes(metric);
       return [low, value, isOpen ? Infinity : high].filter((each) =>
         metricOf(metric).better === "less" ? each > limit : each < limit,
       ).length;
     };
     if (!ofLoad || !during || severity(during, own) <= severity(ofLoad, whole)) continue;
     const others = (known.lowerBounds ?? []).filter((each) => each !== metric);
-    const { [metric]: _, ...upperBounds } = known.upperBounds ?? {};
-    const most = own.upperBounds?.[metric];
     known = {
       ...known,
-      ...((known.upperBounds || most !== undefined) && {
-        upperBounds: most === undefined ? upperBounds : { ...upperBounds, [metric]: most },
-      }),
       figures: { ...known.figures, [metric]: during },
       lowerBounds: own.lowerBounds?.includes(metric) ? [...others, metric] : others,
       duringFaults: [...(known.duringFaults ?? []), metric],

@@ -11,8 +11,8 @@ import { lacksSpace } from "../../../core/timeline/symptoms.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { sizesOf } from "../../../workloads/data/index.ts";
 import { batchLimitOf, exceedsBatch } from "../../metrics/compaction-batches.ts";
-import type { Measured } from "../../metrics/measured.ts";
-import { GRANTING } from "../../metrics/measurements.ts";
+import { GRANTING } from "../../metrics/leases.ts";
+import type { MeasuredRun } from "../../metrics/measured-run.ts";
 import { isDeterministic } from "../../registry.ts";
 
 /** Whether the mechanism of one setting ran. */
@@ -29,7 +29,7 @@ interface Mechanism {
   /** The events of nodes under load, of which any shows that it ran. */
   readonly events?: readonly string[];
   /** What else must hold; undefined if the run cannot show that. `value` is that of the setting, among these `options`. */
-  shows?(run: Measured, value: unknown, options: unknown, plan: Plan): boolean | undefined;
+  shows?(run: MeasuredRun, value: unknown, options: unknown, plan: Plan): boolean | undefined;
   /** Set if it runs sooner or later with every value, so that a value which a short run does not reach looks too good. */
   readonly isPeriodic?: boolean;
   /** The metrics that count it. To a study that asks only for those, its absence is an answer. */
@@ -142,7 +142,7 @@ export const MECHANISMS: { readonly [name in MechanismName]: Mechanism } = {
 
 /** Undefined if only a client's cache has watched, since the history does not have the responses of such a watch. */
 function someWatch(
-  { operations, kinds }: Measured,
+  { operations }: MeasuredRun,
   test: (responses: readonly ObservedResponse[], progressRequests: number) => boolean,
 ): boolean | undefined {
   const isShown = operations.some(
@@ -152,11 +152,11 @@ function someWatch(
         test(responses, Object(input).ask?.length ?? 0),
       ),
   );
-  return isShown || (kinds.includes("follow") || kinds.includes("look") ? undefined : false);
+  return isShown || (operations.some(({ f }) => f === "follow" || f === "look") ? undefined : false);
 }
 
 /** A leader checkpoints a lease only after the interval, and only if the lease has a longer TTL. */
-function outlastsInterval({ operations, until }: Measured, ms: number): boolean {
+function outlastsInterval({ operations, until }: MeasuredRun, ms: number): boolean {
   return operations.some(
     ({ f, type, input, output, completeTime }) =>
       GRANTING.includes(f) &&
@@ -167,7 +167,7 @@ function outlastsInterval({ operations, until }: Measured, ms: number): boolean 
 }
 
 /** Leaves out each mechanism of which the run's backend shows no event, since its absence would prove nothing. */
-export function exercisesIn(measured: Measured, plan: Plan, system: SystemDefinition): Exercise[] {
+export function exercisesIn(measured: MeasuredRun, plan: Plan, system: SystemDefinition): Exercise[] {
   const options = optionsOf(system, plan);
   const declared = mechanismsOf(system.options, options);
   const { trace } = measured.run;

@@ -1,4 +1,5 @@
 /** The metric `outage` on each backend, against the outage that a server has measured with its own clock. */
+
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { json } from "node:stream/consumers";
@@ -9,8 +10,9 @@ import { find } from "../../../cluster/docker/images/obtain.ts";
 import { places } from "../../../cluster/real/testing/places.ts";
 import { DefiniteError } from "../../../core/client.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
 import { defineSystem } from "../../../systems/define.ts";
-import { Measured } from "../../metrics/measured.ts";
+import { MeasuredRun } from "../../metrics/measured-run.ts";
 import { projectOf } from "../../project/config.ts";
 import { runInMemory } from "../../run/stored-run.ts";
 
@@ -50,8 +52,14 @@ const requests = Array.from({ length: 200 }, (_, i) => ({
   value: null,
 }));
 
-async function measure(plan: PlanInput): Promise<Measured> {
-  return new Measured(await runInMemory({ seed: 1, ...plan }, projectOf({ systems: [standby] })));
+async function measure(plan: PlanInput): Promise<MeasuredRun> {
+  return new MeasuredRun(await runInMemory({ seed: 1, ...plan }, projectOf({ systems: [standby] })));
+}
+
+function outageIn(measured: MeasuredRun): number {
+  const { figures, missing } = measured.figures(["outage"]);
+  expect(missing).toEqual({});
+  return figures.outage.value;
 }
 
 describe.each(["simulated", ...places.map(({ name }) => name)])("on %s", (place) => {
@@ -63,16 +71,14 @@ describe.each(["simulated", ...places.map(({ name }) => name)])("on %s", (place)
   it.each([
     ["kill", { target: "n1" }],
     ["pause", { target: "n1" }],
-    ["partition", { shape: "n1|n2" }],
   ])("the outage of a %s is that which the server saw", async (fault, value) => {
     const script = [...requests, { at: 2, f: `start-${fault}`, value }].sort((a, b) => a.at - b.at);
-    const measured = await measure({ system: "standby", place, faults: [fault], script });
+    const measured = await measure({ system: "standby", place, faults: [fault], script, probeInterval: 0.1 });
     const served = measured.operations.filter(({ type }) => type === "ok");
     const [least, most] = JSON.parse(served.at(-1).output).outage;
-    const tolerance = Math.max(0.2, least / 10);
-    const { outage } = measured.samples(["outage"]);
-    expect(outage.value).toBeGreaterThan(least - tolerance);
-    expect(outage.value).toBeLessThan(most + tolerance);
+    const tolerance = 0.2;
+    expect(outageIn(measured)).toBeGreaterThan(least - tolerance);
+    expect(outageIn(measured)).toBeLessThan(most + tolerance);
     // The leader answered no request that was sent after the fault is said to have taken effect.
     expect(served.findLast(({ output }) => output === "{}").invokeTime).toBeLessThan(measured.faults[0].from);
   });
@@ -90,11 +96,30 @@ it("counts etcd's outage from the death of its leader", async () => {
     nodes: 3,
     concurrency: 3,
     timeout: 0.5,
+    probeInterval: 0.1,
   };
   const measured = await measure({ ...plan, faults: ["kill"], script });
   // No member stands for election before its timeout of a second is nearly over.
-  expect(measured.samples(["outage"]).outage.value).toBeGreaterThan(0.5);
+  expect(outageIn(measured)).toBeGreaterThan(0.5);
 });
+
+it.each([
+  ["kill", "leader"],
+  ["pause", "leader"],
+  ["partition", "isolate-leader"],
+])(
+  "in containers, the outage under a %s of the leader is that which the nodes logged",
+  async (fault, target) => {
+    const faultSchedule = [{ at: 1, fault, target, duration: 5 }];
+    const load = { workload: "register", nodes: 3, rate: 10, duration: 7, probeInterval: 0.1 };
+    const measured = await measure({ ...load, system: "raftkv", place: "docker", faultSchedule });
+    const [{ from }] = measured.faults;
+    const commit = measured.run.trace.find(
+      ({ detail, time }) => detail.event === "first-commit-of-term" && time > from,
+    );
+    expect(Math.abs(outageIn(measured) - (commit.time - from) / SECOND)).toBeLessThan(0.2);
+  },
+);
 
 const withoutDisks = places.find(({ name }) => name === "processes")?.lacks?.("disks");
 if (withoutDisks !== undefined) console.warn(`SKIPPED: a slow disk on processes, because ${withoutDisks}`);
@@ -111,9 +136,8 @@ it.each(withoutDisks ? ["simulated"] : ["simulated", "processes"])(
       rate: 2,
       duration: 4,
     };
-    const { value } = (await measure({ ...load, system: "raftkv", place, faultSchedule })).samples([
-      "latency",
-    ]).latency;
+    const measured = await measure({ ...load, system: "raftkv", place, faultSchedule });
+    const { value } = measured.figures(["latency"]).figures.latency;
     expect(value).toBeGreaterThan(200);
     expect(value).toBeLessThan(350);
   },

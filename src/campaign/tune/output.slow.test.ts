@@ -108,9 +108,9 @@ it("says what it will do, and explains the figures of an interrupted study", asy
   expect(openingOf(study, 600)).toMatch(
     /^Comparing 2 configurations, with 8 runs each \(16 in all\).* 10 minutes/,
   );
-  const shares = { lost: 0.3, rejected: 0, misdirected: 0.1, waited: 0, heldBack: 0 };
+  const shares = { lost: 0.3, rejected: 0.1, waited: 0, heldBack: 0 };
   const load = { rate: 10, clients: 5, timeout: 5, requests: 100, isOpenLoop: true, ...shares };
-  const samples = { unserved: { value: 40 }, "latency-p99": { value: 5_000, isLowerBound: true } };
+  const samples = { unserved: { value: 40 }, "latency-p99": { value: 5_000, isUnfinished: true } };
   const measured = ["a", "b"].map((setting, i) => ({
     ...{ network: "lan", setting, plan: {} },
     readings: readings(1 + 4 * i)
@@ -127,7 +127,7 @@ it("says what it will do, and explains the figures of an interrupted study", asy
   ])
     expect(header).toContain(text);
   expect(rest).toContain(
-    "40% of the requests were unserved: 30% that failed or timed out, plus 10% that went",
+    "40% of the requests were unserved: 30% that failed or timed out, plus 10% that were refused",
   );
   expect(rest).toContain("the true value is unknown");
 });

@@ -1,7 +1,7 @@
 /** What one trial of a study has measured, as it travels from a worker and stands in a journal. */
 import { z } from "zod";
 import { StoredFinding } from "../../findings/sightings.ts";
-import { Sample } from "../../metrics/metric.ts";
+import { Figure } from "../../metrics/metric.ts";
 import { TrialResultFields } from "../trial.ts";
 import { ServerLimit } from "./causes/server-limits.ts";
 import { Ceiling, StepLoad } from "./load/capacity.ts";
@@ -16,7 +16,7 @@ import { GivenUp } from "./weakenings.ts";
 /** What a run has measured in a part of its load. */
 const Part = z
   .object({
-    samples: z.record(z.string(), Sample).readonly(),
+    samples: z.record(z.string(), Figure).readonly(),
     latencies: Latencies,
     watchLags: Latencies.exactOptional(),
   })
@@ -51,7 +51,9 @@ export const Reading = z
     stored: StoredFinding.exactOptional(),
     /** In a conclusion, the path of its report, if it was stored. */
     report: z.string().exactOptional(),
-    samples: z.record(z.string(), Sample).readonly(),
+    samples: z.record(z.string(), Figure).readonly(),
+    /** For the metrics of the study that the run could not see: the reason, and the remedy. */
+    missing: z.record(z.string(), z.string()).readonly().exactOptional(),
     /** Set if the budget or an interruption has kept its figures from being compared. */
     isLate: z.boolean().exactOptional(),
     /** The outage of each injected fault. Missing in a run without faults. */

@@ -172,14 +172,9 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): Rema
     ramped.length > 0 &&
       `The throughput is the capacity: the study raised the load in steps until the system fell behind${isLimited ? " or broke a limit" : ""}.${others.length > 0 ? ` It measured ${listed(others)} at the first step, with ${ratesOf(ramped)} requests a second.` : ""}`,
   ];
-  const congested = rated
-    .filter(({ readings }) =>
-      readings.some(({ samples }) => metrics.some((name) => samples[name]?.isCongested)),
-    )
-    .map(({ setting }) => setting);
   const unsaturated = rated
     .filter((each) => each.load?.rate === 0 && playOf(each.plan).kind === "load")
-    .filter((each) => !congested.includes(each.setting) && !isSaturated(each, rated, metrics))
+    .filter((each) => !isSaturated(each, rated, metrics))
     .map(({ setting }) => setting);
   const shortened = ramped.flatMap(({ plan, readings }) =>
     readings.flatMap(({ capacity }) =>
@@ -198,8 +193,6 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): Rema
       `The capacity was measured in runs as short as ${figure(Math.min(...shortened))} s, which miss rare work such as a large compaction. To include that work, set a rate just below the capacity, and a long duration.`,
     unsaturated.length > 0 &&
       `With ${listed(few([...new Set(unsaturated)], ""))}, the number of clients may limit the throughput, and not the system: with rate: 0, each client waits for its last response. Raise concurrency, or leave the rate out to find the capacity.`,
-    congested.length > 0 &&
-      `With ${listed(few([...new Set(congested)], ""))}, requests waited until they timed out. The throughput counts only the responses that came in time, so the capacity may be far higher. Lower the concurrency or the rate, or raise the timeout.`,
     fixed.length > 0 &&
       `The rate is fixed at ${ratesOf(fixed)} requests a second, so a configuration that keeps up shows only the offered load, and not its capacity. ${advice}`,
   ];
@@ -246,8 +239,7 @@ function onGivingUp(rated: readonly Rated[]): string | false {
 
 const UNSERVED = [
   ["lost", "failed or timed out"],
-  ["rejected", "were rejected with an ordinary error"],
-  ["misdirected", "went to a node that was down or refused them"],
+  ["rejected", "were refused for what they asked"],
 ] as const;
 
 /** How the shares that the remarks on latency name add up, in the configuration that served the least. */
@@ -256,10 +248,9 @@ function onUnserved(rated: readonly Rated[]): string | false {
   const [worst] = rated.toSorted((a, b) => unserved(b) - unserved(a));
   if (worst?.load === undefined) return false;
   const { load, setting, network } = worst;
-  const countsMisdirected = unserved(worst) / 100 > load.lost + load.rejected + load.misdirected / 2;
-  const parts = UNSERVED.filter(
-    ([name]) => load[name] > 0 && (name !== "misdirected" || countsMisdirected),
-  ).map(([name, what]) => `${figure(100 * load[name])}% that ${what}`);
+  const parts = UNSERVED.filter(([name]) => load[name] > 0).map(
+    ([name, what]) => `${figure(100 * load[name])}% that ${what}`,
+  );
   const name = rated.every((each) => each.network === network) ? setting : `${setting} (${network})`;
   return (
     parts.length > 1 &&
@@ -268,7 +259,7 @@ function onUnserved(rated: readonly Rated[]): string | false {
 }
 
 function onLatency(rated: readonly Rated[]): Remarks {
-  type Share = "lost" | "rejected" | "misdirected" | "waited" | "late" | "heldBack";
+  type Share = "lost" | "rejected" | "waited" | "late" | "heldBack";
   const loads = rated.flatMap(({ load }) => load ?? []);
   const most = (name: Share | "timeout"): number => Math.max(0, ...loads.map((load) => load[name] ?? 0));
   const share = (name: Share): string => {
@@ -281,13 +272,11 @@ function onLatency(rated: readonly Rated[]): Remarks {
     most("lost") > 0 &&
       `${share("lost")} failed or timed out. The percentiles count them as slower than the timeout of ${figure(most("timeout"))} s.`,
     most("rejected") > 0 &&
-      `${share("rejected")} were rejected with an error that also occurs without faults. The latency counts the time until that error.`,
-    most("misdirected") > 0 &&
-      `${share("misdirected")} went to a node that was down or refused them while another node served. The latency leaves those out, since a real client would have asked the other node.`,
+      `${share("rejected")} were refused for what they asked. They count as unserved, and the latency leaves them out.`,
   ];
   const warnings = [
     loads.some(({ isOpenLoop, requests }) => !isOpenLoop && requests > 0) &&
-      "The requests were not due at a steady rate, so each client waited for its last response. A stall then delays only a few requests, and the latency understates it. Set a rate above 0, without a script, to measure what users feel.",
+      "The requests were not due at a steady rate, so each client waited for its last response. A stall then delays only a few requests, and the latency understates it. Set a rate above 0, without a script, and choose a workload without locks or watches, to measure what users feel.",
     most("waited") > 0.5 &&
       `${share("waited")} waited for a free client, and the latency includes that wait. Either the system was overloaded, or concurrency is too low for this rate.`,
     most("late") > 0.5 &&

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import { Measured } from "../../metrics/measured.ts";
+import { latencyOf } from "../../../core/timeline/load-requests.ts";
+import { MeasuredRun } from "../../metrics/measured-run.ts";
 import { builtins } from "../../registry.ts";
 import { runInMemory } from "../../run/stored-run.ts";
 import { withStudyLoad } from "./load/settings.ts";
@@ -14,8 +14,8 @@ it("no request of a healthy cluster is slower than its declared network and disk
   for (const { plan } of candidatesOf(study, () => {})) {
     const run = await runInMemory(withStudyLoad({ ...plan, seed: 0 }, study.metrics, builtins), builtins);
     // The first requests may wait for an election.
-    const late = new Measured(run).requests.slice(400);
-    slowest.push(Math.max(...late.map(({ latency }) => latency)) / MILLISECOND);
+    const late = new MeasuredRun(run).requests.slice(400);
+    slowest.push(Math.max(...late.map(latencyOf)));
   }
   expect(slowest[0]).toBeLessThan(4);
   expect(slowest[1]).toBeGreaterThan(10);

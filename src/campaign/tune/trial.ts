@@ -6,13 +6,12 @@ import type { PlanInput } from "../../../core/plan.ts";
 import { unlessCutInVain } from "../../../core/result/cut-short.ts";
 import { faultCountOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
-import { SECOND } from "../../../core/runtime/runtime.ts";
 import { mergeScopes } from "../../../core/scope.ts";
 import { storyOf } from "../../../reports/explain/story.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { locationOf } from "../../findings/sightings.ts";
-import { Measured } from "../../metrics/measured.ts";
-import { atWorst } from "../../metrics/metric.ts";
+import { MeasuredRun } from "../../metrics/measured-run.ts";
+import { unservedAmong } from "../../metrics/served.ts";
 import { COMPARED, isThroughput, metricOf, withKinds } from "../../metrics/table.ts";
 import { explainerOf, isDeterministic, type Registry, systemOf } from "../../registry.ts";
 import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
@@ -26,6 +25,7 @@ import { withLeaderChanges } from "./figures.ts";
 import { duringFaults, incidentOf } from "./incident.ts";
 import { findCapacity, type Step } from "./load/capacity.ts";
 import { errorsOf } from "./load/errors.ts";
+import { asCapacities } from "./load/keeping-up.ts";
 import { latenciesByKind, watchLagsOf } from "./load/latencies.ts";
 import { type Curve, curvesOf, hasSchedule, loadFiguresOf } from "./load/profile.ts";
 import { raisedTtlIn } from "./load/raised-ttl.ts";
@@ -109,7 +109,7 @@ async function withCapacity(
       .filter(([metric]) => isThroughput(metric))
       .map(([metric, { value }]) => [
         metric,
-        { value: best.keepsLimits ? value : 0, ...(ceiling && { isLowerBound: true }) },
+        { value: best.keepsLimits ? value : 0, ...(ceiling && { isUnfinished: true }) },
       ]);
     return { ...part, samples: { ...part.samples, ...Object.fromEntries(throughputs) } };
   };
@@ -156,7 +156,12 @@ function verdictOf({ validity, summary, headline, stored, serverLimit }: Reading
 /** Makes one run. With a `load` in place of the plan's own, it is stored only for a violation. */
 async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]): Promise<MeasuredStep> {
   const { seed, networkFaults, wanted, keep = false, isExample = false, capacity } = task;
-  const input = { ...task.plan, ...load, seed };
+  const input = {
+    ...task.plan,
+    ...load,
+    ...(networkFaults.length > 0 && { networkFaults: [...networkFaults] }),
+    seed,
+  };
   const plan = parsePlan(input);
   const requests = (plan.rate || MOST_OF_EXAMPLE.unlimited) * plan.duration;
   const isShort = plan.duration <= MOST_OF_EXAMPLE.seconds && requests <= MOST_OF_EXAMPLE.requests;
@@ -172,18 +177,12 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   );
   const { validity, summary, assertions, outOfMemory } = run.result;
   const hasFaults = plan.faults.some((fault) => !networkFaults.includes(fault));
-  const measured = new Measured(run, {
-    networkFaults,
-    failuresAsTimeout: plan.timeout * SECOND,
-    excusesMisdirected: plan.clientFailover !== false,
-    skipsHarmlessFaults: true,
-    duration: plan.duration * SECOND,
-    // Under faults, attempts are repeated because of the faults, and not because of an overload.
-    countsEveryAttempt: capacity !== undefined && !hasFaults,
-  });
+  const measured = new MeasuredRun(run);
   // A comparison of two studies checks some metrics whatever the studies have asked for.
   const always = withLeaderChanges(COMPARED.map(({ name }) => name));
-  const samples = measured.samples([...withKinds(wanted, measured.kinds), ...always, "watches-compacted"]);
+  const all = measured.figures([...withKinds(wanted, measured.kinds), ...always, "watches-compacted"]);
+  const samples = asCapacities(all.figures, measured);
+  const missing = Object.entries(all.missing).filter(([metric]) => wanted.includes(metric));
   const headline = stored && headlineOf(stored, context.project);
   const serverLimit = serverLimitOf(run);
   const reading: Reading = {
@@ -193,7 +192,8 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
       givenUp: givenUpBy(plan, context.project),
     }),
     samples,
-    ...(measured.faults.length > 0 && { outages: outagesOfRun(measured, plan) }),
+    ...(missing.length > 0 && { missing: Object.fromEntries(missing) }),
+    ...("outage" in samples && { outages: outagesOfRun(measured, plan) }),
     validity,
     summary,
     ...(headline && { headline: `${headline}${stepBeforeViolation(run)}` }),
@@ -203,18 +203,18 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     ...raisedTtlIn(run.history, plan),
     ...(assertions && { assertions }),
     faults: run.result.faults.map(faultCountOf),
-    load: loadFiguresOf(measured, plan),
+    load: loadFiguresOf(measured, run.heldBack ?? 0),
     latencies: latenciesByKind(measured.requests),
     ...(hasSchedule(plan) && { duringFaults: incidentOf(measured, wanted) }),
     ...(wanted.some((name) => metricOf(name).lagPercentile) && { watchLags: watchLagsOf(measured) }),
-    errors: errorsOf(measured.unserved()),
+    errors: errorsOf(unservedAmong(measured.requests), run.history),
     curves: curvesOf(measured, plan),
     mechanisms: exercisesIn(measured, plan, systemOf(plan, context.project)),
     ...(!isReal && { fingerprint: fingerprintOf(run) }),
   };
-  const { throughput, "latency-p99": p99 } = measured.samples(["throughput", "latency-p99"]);
+  const { throughput, "latency-p99": p99 } = measured.figures(["throughput", "latency-p99"]).figures;
   const served = measured.requests.filter(({ outcome }) => outcome === "served");
-  const responseTimes = served.reduce((sum, { latency, waited }) => sum + latency - waited, 0);
+  const responseTimes = served.reduce((sum, { sent = 0, end = 0 }) => sum + end - sent, 0);
   const limits = capacity?.limits ?? {};
   const ceilings = {
     violation: validity === "invalid",
@@ -227,14 +227,14 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     throughput: throughput?.value ?? 0,
     p99: p99?.value,
     rejected: (reading.load?.rejected ?? 0) + (reading.load?.conflicted ?? 0),
-    responseTime: responseTimes / SECOND / Math.max(1, served.length),
+    responseTime: responseTimes / Math.max(1, served.length),
     keepsLimits: Object.entries(limits).every(([metric, limit]) =>
       [samples[metric], duringFaults({ limits }, metric, reading).samples[metric]].every(
         // A limit on the throughput is a minimum, which a higher load may still reach.
         (sample) =>
           sample === undefined ||
           metricOf(metric).better === "more" ||
-          (atWorst(sample).value <= limit && atWorst(sample).isLowerBound !== true),
+          (sample.value <= limit && !sample.isUnfinished),
       ),
     ),
     ceiling: (["violation", "size", "tester"] as const).find((name) => ceilings[name]),

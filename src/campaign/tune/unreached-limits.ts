@@ -7,7 +7,7 @@ import type { Plan } from "../../../core/plan.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { hadNoEffect } from "../../../core/script/reasons.ts";
 import { accountedSteps, nameOfStep } from "../../../core/script/step-scope.ts";
-import { isLimitFault } from "../../metrics/measured.ts";
+import { isLimitFault } from "../../../nemesis/limits.ts";
 import type { Reading } from "./reading.ts";
 
 /** What a run has left out, if a limit counts as injected once it was in force under load. */

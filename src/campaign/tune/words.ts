@@ -4,7 +4,7 @@ import { z } from "zod";
 import type { Json } from "../../../core/history/op.ts";
 import { Interval, sumOf } from "../../../core/statistics.ts";
 import { amount, counted } from "../../../reports/html/format.ts";
-import type { Sample } from "../../metrics/metric.ts";
+import type { Figure } from "../../metrics/metric.ts";
 import { provisoFor } from "../../metrics/statistics/rare.ts";
 import type { Comparison } from "../../metrics/statistics/ratio.ts";
 import { findMetric, metricOf } from "../../metrics/table.ts";
@@ -19,7 +19,7 @@ export const Figures = z
     figures: z.record(z.string(), Interval).readonly(),
     /** The metrics whose true value is at least their figure, and may be far more. */
     lowerBounds: z.array(z.string()).readonly().exactOptional(),
-    /** For some of those metrics, the most that the figure can truly be. */
+    /** Only in the studies of earlier releases: for some of those metrics, the most that the figure can truly be. */
     upperBounds: z.record(z.string(), z.number()).readonly().exactOptional(),
     /** The limited metrics whose figure covers only the time of the scheduled faults, since it was worse then. */
     duringFaults: z.array(z.string()).readonly().exactOptional(),
@@ -89,11 +89,9 @@ export function isTimedOut(metric: string, { lowerBounds }: Pick<Figures, "lower
   return lowerBounds?.includes(metric) === true && findMetric(metric)?.percentile !== undefined;
 }
 
-/** What one run has measured: "1.3 s", "0 to 3.1 s" or "at least 8 s". */
-export function sampleText(metric: string, sample: Sample | undefined): string {
-  if (!sample?.isLowerBound) return inUnit(metric, sample?.value);
-  const { value, most } = sample;
-  return most === undefined ? lowerBound(metric, value) : `${figure(value)} to ${inUnit(metric, most)}`;
+/** What one run has measured: "1.3 s" or "at least 8 s". */
+export function sampleText(metric: string, sample: Figure | undefined): string {
+  return sample?.isUnfinished ? lowerBound(metric, sample.value) : inUnit(metric, sample?.value);
 }
 
 function lowerBound(metric: string, value: number | undefined): string {

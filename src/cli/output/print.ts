@@ -20,9 +20,9 @@ import { culpritTurnStep } from "../../../reports/explain/last-stage.ts";
 import { describeLoss, lostWritesOf } from "../../../reports/explain/lost-writes.ts";
 import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
 import type { Story } from "../../../reports/explain/story.ts";
-import { counted, lasting } from "../../../reports/html/format.ts";
+import { capital, counted, lasting } from "../../../reports/html/format.ts";
 import { describeQuote, quotesOf } from "../../../reports/logs/quotes.ts";
-import { describeOutage } from "../../../reports/longest-outage.ts";
+import { describeOutage, nounOfOutage } from "../../../reports/longest-outage.ts";
 import { named } from "../../../reports/names.ts";
 import { namedGuarantees, summaryOf } from "../../../reports/scope/guarantees.ts";
 import { omissionsBeside, remarksBeside, withoutStated } from "../../../reports/scope/words.ts";
@@ -232,8 +232,8 @@ function figuresOf({ plan, result }: RunSummary): string[] {
     Operations: counts.operations,
     Succeeded: counts.succeeded,
     [isDeterministic(plan) ? "Virtual time" : "Time"]: time,
-    "Longest outage":
-      validity === "valid" && longestOutage !== undefined ? describeOutage(longestOutage) : undefined,
+    ...(validity === "valid" &&
+      longestOutage && { [capital(nounOfOutage(longestOutage))]: describeOutage(longestOutage) }),
     "Longest lease overstay": overstay?.longestNs
       ? `${overstay.isLowerBound ? "at least " : ""}${lasting(overstay.longestNs)}`
       : undefined,

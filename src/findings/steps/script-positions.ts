@@ -1,7 +1,9 @@
 /** Which step of a script made an operation or a fault of its run. Where that is in doubt, no step is named. */
+
 import type { FaultSpan } from "../../../core/history/fault-spans.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { Operation } from "../../../core/history/history.ts";
+import { workloadOperations } from "../../../core/history/probe-records.ts";
 import type { ScriptedCall } from "../../../core/plan.ts";
 import type { FinishedRun } from "../../../core/result/finished-run.ts";
 import { playOf } from "../../../core/script/play.ts";
@@ -42,7 +44,7 @@ function atFixedTimes(
   calls: readonly Pick<ScriptedCall, "thread" | "f">[],
   { plan: { concurrency }, history }: FinishedRun,
 ): Positions {
-  const ofThreads = groupBy(history.client, ({ process }) => process % concurrency);
+  const ofThreads = groupBy(workloadOperations(history), ({ process }) => process % concurrency);
   const made = new Map<number, number>();
   for (const [position, { thread, f }] of calls.entries()) {
     const next = ofThreads.get(thread ?? -1)?.shift();

@@ -1,7 +1,6 @@
 /** Pairs the runs of two sides, so that neither the plan nor the drawn faults make a difference within a pair. */
 import { groupBy } from "../../../core/history/group.ts";
 import type { Metric } from "../metric.ts";
-import { upperBoundOf } from "../rough-outages.ts";
 import { meanFor, type Pair } from "./ratio.ts";
 
 export interface Pairable {
@@ -42,9 +41,7 @@ export function paired(metric: string, a: readonly Pairable[], b: readonly Paira
 /** The most that a figure of the run can truly be, which may be infinite. Undefined if the run lacks that figure. */
 export function mostIn(metric: string, { figures = {}, lowerBounds }: Pairable): number | undefined {
   const value = figures[metric];
-  return value !== undefined && lowerBounds?.includes(metric)
-    ? (figures[upperBoundOf(metric)] ?? Infinity)
-    : value;
+  return value !== undefined && lowerBounds?.includes(metric) ? Infinity : value;
 }
 
 /** The pairs with these sides at their upper bounds. A pair that lacks such a bound is left out. */

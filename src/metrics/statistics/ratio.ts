@@ -7,7 +7,7 @@
 import { z } from "zod";
 import { numberOr } from "../../../core/result/schemas.ts";
 import { Interval, meanOf, sumOf } from "../../../core/statistics.ts";
-import { atWorst, type Metric, type Sample } from "../metric.ts";
+import type { Figure, Metric } from "../metric.ts";
 import { ratioOfMaxima } from "./maxima.ts";
 import { criticalValue, fewestPairs, LEVEL } from "./paired.ts";
 
@@ -42,8 +42,6 @@ export interface Criteria extends Pick<Metric, "better"> {
   readonly isGeometric?: boolean;
   /** Set to compare the greatest values instead of means. */
   readonly isMaximum?: boolean | undefined;
-  /** Another ratio that the interval must hold, so that no verdict contradicts that ratio. */
-  readonly alsoHolds?: number | undefined;
 }
 
 /**
@@ -71,18 +69,11 @@ export type Pair = readonly [own: number, other: number];
 
 /** The runs of one configuration. */
 interface Runs {
-  readonly upperBounds?: { readonly [metric: string]: number };
   readonly figures: { readonly [metric: string]: Interval };
   readonly readings: readonly {
     readonly seed: number;
-    readonly samples: { readonly [metric: string]: Sample };
-    readonly outages?: readonly Parameters<typeof downtimeOf>[0][];
+    readonly samples: { readonly [metric: string]: Figure };
   }[];
-}
-
-/** What a fault adds to the time without service. A shared outage counts under the fault that has its whole length. */
-export function downtimeOf(outage: { readonly seconds: number; readonly isShared?: boolean }): number {
-  return outage.isShared ? 0 : outage.seconds;
 }
 
 /** A pair for each seed that both have run. A seed without data for both gives a pair of zeros. */
@@ -96,57 +87,14 @@ function pairsOf(metric: string, own: Runs, other: Runs): readonly Pair[] {
     });
 }
 
-/**
- * How the figures of two configurations of studies are compared. A mean that leaves out harmless faults falls if such a
- * fault begins to cause a short outage. The time without service per fault can only rise then, so that time has a veto.
- */
-export function criteriaFor(
-  metric: Metric,
-  own: Pick<Runs, "readings">,
-  other: Pick<Runs, "readings">,
-): Pick<Criteria, "isGeometric" | "isMaximum" | "alsoHolds"> {
-  const downtime = ({ readings }: Pick<Runs, "readings">): number =>
-    meanOf(readings.flatMap(({ outages = [] }) => outages.map(downtimeOf))) ?? Number.NaN;
-  const ratio = metric.isMeanOfOutages ? downtime(own) / downtime(other) : Number.NaN;
-  return {
-    isGeometric: isGeometric(metric),
-    isMaximum: metric.isMaximum,
-    alsoHolds: Number.isNaN(ratio) ? undefined : ratio,
-  };
+/** How the figures of two configurations of studies are compared. */
+export function criteriaFor(metric: Metric): Pick<Criteria, "isGeometric" | "isMaximum"> {
+  return { isGeometric: isGeometric(metric), isMaximum: metric.isMaximum };
 }
 
-/**
- * Compares two configurations of a study by the figures that the study shows, which come from all their runs. If a figure
- * is only known to lie between two bounds, a verdict has to hold at both.
- */
+/** Compares two configurations of a study by the figures that the study shows, which come from all their runs. */
 export function compareFigures(metric: Metric, own: Runs, other: Runs, given: Criteria): Comparison {
-  const [mine, theirs] = [own, other].map((each) => atUpperBound(metric.name, each)) as [Runs, Runs];
-  const least = compareValues(metric, own, theirs, given);
-  if (mine === own && theirs === other) return least;
-  const most = compareValues(metric, mine, other, given);
-  const seedsNeeded = Math.max(least.seedsNeeded ?? 0, most.seedsNeeded ?? 0);
-  const { value } = shownRatio(metric, mine.figures[metric.name], theirs.figures[metric.name]) ?? most.ratio;
-  return {
-    verdict: least.verdict === most.verdict ? least.verdict : "undecided",
-    ratio: { value, low: least.ratio.low, high: most.ratio.high },
-    confidence: Math.min(least.confidence, most.confidence),
-    ...(seedsNeeded > 0 && { seedsNeeded }),
-  };
-}
-
-/** The runs with the greatest values that they may stand for, if their figure has an upper bound. */
-function atUpperBound(metric: string, runs: Runs): Runs {
-  const [value, figure] = [runs.upperBounds?.[metric], runs.figures[metric]];
-  if (value === undefined || figure === undefined) return runs;
-  const readings = runs.readings.map((each) => {
-    const sample = each.samples[metric];
-    return sample ? { ...each, samples: { [metric]: atWorst(sample) } } : each;
-  });
-  return { figures: { [metric]: { ...figure, value } }, readings };
-}
-
-function compareValues(metric: Metric, own: Runs, other: Runs, given: Criteria): Comparison {
-  const criteria = { ...given, ...criteriaFor(metric, own, other) };
+  const criteria = { ...given, ...criteriaFor(metric) };
   const [mine, theirs] = [own, other].map(({ readings }) =>
     readings.flatMap(({ samples }) => samples[metric.name]?.value ?? []),
   ) as [number[], number[]];
@@ -204,13 +152,7 @@ const MOST_FORECAST = 1e6;
  * of the pairs' means, pass it as `shown`. The result is then that ratio, and its interval covers both.
  */
 export function compare(all: readonly Pair[], criteria: Criteria, shown?: Interval): Comparison {
-  const comparison = (criteria.isMaximum ? byMaxima : byMeans)(all, criteria, shown);
-  const { alsoHolds } = criteria;
-  if (alsoHolds === undefined) return comparison;
-  const ratio = hull(comparison.ratio, { low: alsoHolds, high: alsoHolds });
-  return comparison.verdict === "undecided" || verdictOf(ratio, criteria) === comparison.verdict
-    ? { ...comparison, ratio }
-    : { ...comparison, ratio, verdict: "undecided", seedsNeeded: Infinity };
+  return (criteria.isMaximum ? byMaxima : byMeans)(all, criteria, shown);
 }
 
 function byMaxima(all: readonly Pair[], criteria: Criteria, shown?: Interval): Comparison {

@@ -37,8 +37,8 @@ const LONG_PAUSE: Nanos = 30 * SECOND;
 /** A run that is planned to be shorter than so many seconds gets a thread only if it lasts `OVERDUE` after all. */
 const LONG_RUN = { alone: 15, inCampaign: 30 };
 const OVERDUE: Nanos = 60 * SECOND;
-/** The rest of a run may excuse what these checkers find in a prefix, so that gets only a warning. */
-const OF_OUTAGES: readonly string[] = ["liveness", "availability"];
+/** The rest of a run may excuse what this checker finds in a prefix, so that gets only a warning. */
+const OF_OUTAGES = "liveness";
 const TICK_MS = 250;
 
 interface Options {
@@ -140,7 +140,7 @@ class Monitor {
         ...this.#subject(),
         sources: sources ?? {},
         secrets: knownSecrets().values(),
-        checkers: this.#hasOutage ? checkers : [...checkers, ...OF_OUTAGES],
+        checkers: this.#hasOutage ? checkers : [...checkers, OF_OUTAGES],
         recovery,
       };
       const { result, cpuSeconds } = await this.#thread.run(job);

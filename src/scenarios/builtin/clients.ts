@@ -53,6 +53,8 @@ export const clientScenarios: readonly NamedScenario[] = [
     faultInterval: 20,
     duration: 40,
     availability: { recovery: 10 },
+    // Frequent probes would take much of this slow store's capacity.
+    probeInterval: 1,
     seed: 4,
     anomaly: "availability: slow recovery",
     broken: { way: "clients retry every 250 ms" },

@@ -22,6 +22,7 @@ export const patternScenarios: readonly NamedScenario[] = [
     faultInterval: 20,
     duration: 40,
     availability: { recovery: 5 },
+    probeInterval: 1,
     seed: 0,
     anomaly: "availability: slow recovery",
     broken: { way: "clients retry without a breaker", settings: { "circuit-breaker.enabled": false } },

@@ -33,6 +33,8 @@ const INCIDENTAL = [
     "swarm",
     "failFast",
     "measuredLoad",
+    "probeInterval",
+    "networkFaults",
     "failOn",
     "budget",
   ] as const),

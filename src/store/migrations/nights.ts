@@ -30,10 +30,12 @@ export function trialFrom1({ failure, ...stored }: Fields): Fields {
     ...traits,
     faults: traits.faults.flatMap((fault: string) => (fault === "disk" ? disks : fault)).sort(),
   });
+  const isRough = trial.figures?.["rough-outages"] === 1;
   const whole = {
     ...(failures && { failures, seen: [{ violations }] }),
     injections: sumOf(faults.map(({ starts }) => starts)),
     ...trial,
+    ...(isRough && { lowerBounds: [...new Set([...(trial.lowerBounds ?? []), "longest-outage"])] }),
     scope: scopeFrom1(trial.scope ?? mergeScopes([scopeOfFaults(faults), UNRECORDED_SCOPE]), faults),
   };
   return within(whole, {

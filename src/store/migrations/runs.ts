@@ -12,14 +12,31 @@ import { scopeOfRun, scopeOfUnsuccessful } from "../../../core/runner/run-scope.
 import { type Fields, type Migration, renamed, within } from "./fields.ts";
 import { faultCountFrom1, scopeFrom1 } from "./scopes.ts";
 
+/** No result said which functions wait on purpose. These checkers belong to the built-in workloads that have such functions. */
+const WAITS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["watch", ["watch", "look"]],
+  ["mutual-exclusion", ["acquire", "increment"]],
+  ["election", ["campaign", "follow"]],
+  ["registry", ["follow"]],
+  ["config", ["follow"]],
+  ["wake-up", ["poll", "replay", "notify", "handover"]],
+]);
+
 export function resultFrom1(stored: Fields): Fields {
   const result = within(stored, {
     faults: faultCountFrom1,
     nodeEnds: (end) => withSignature(end as NodeEnd),
+    longestOutage: outageFrom1,
   });
   if (!Array.isArray(result.verdicts) || !Array.isArray(result.faults)) return result;
   const scope = result.scope ?? scopeOfRun(result as RunResult, [scopeOfUnsuccessful(result.unsuccessful)]);
-  return { ...result, scope: scopeFrom1(scope, result.faults) };
+  const waits = [...new Set(result.verdicts.flatMap(({ checker }) => WAITS.get(checker) ?? []))];
+  return { ...result, ...(waits.length > 0 && { waits }), scope: scopeFrom1(scope, result.faults) };
+}
+
+/** Outages were inferred from the workload's requests. If a `rival` may have been longer, the longest has no upper bound. */
+function outageFrom1({ rival, most, ...outage }: Fields): Fields {
+  return { source: "estimate", ...outage, ...(most !== undefined && rival === undefined && { most }) };
 }
 
 /** Only the link to the shrunk run said that the cause beside an original is that of another run. */

@@ -12,7 +12,7 @@ export function studyFrom1(stored: Fields): Fields {
   const lacksKeepsLimits = !("times" in stored || "methods" in stored) && Object.keys(limits).length > 0;
   const rated = (each: Fields): Fields => ({
     ...(lacksKeepsLimits && limitsByStanding(each)),
-    ...within(each, { readings: (reading) => within(reading, { faults: faultCountFrom1 }) }),
+    ...within(each, { readings: readingFrom1 }),
     // Release 0.1.0 had no margin, and gave this standing to whatever it could not tell from the best.
     ...(margin === undefined && each.standing === "as good" && { standing: "undecided" }),
   });
@@ -21,6 +21,21 @@ export function studyFrom1(stored: Fields): Fields {
     rated,
     confirmation: (confirmation) => within(confirmation, { rated }),
   });
+}
+
+function readingFrom1(reading: Fields): Fields {
+  const samples = (all: Fields): Fields => mapValues(all, sampleFrom1);
+  const duringFaults = (parts: Fields): Fields => mapValues(parts, (part) => within(part, { samples }));
+  return within(reading, { faults: faultCountFrom1, samples, duringFaults });
+}
+
+function mapValues(all: Fields, change: (value: Fields) => Fields): Fields {
+  return Object.fromEntries(Object.entries(all).map(([name, value]) => [name, change(value)]));
+}
+
+/** A run's value could be a range. Its lower end stays, and the configuration's `upperBounds` keep the other end. */
+function sampleFrom1({ value, exposure, isLowerBound }: Fields): Fields {
+  return { value, ...(exposure !== undefined && { exposure }), ...(isLowerBound && { isUnfinished: true }) };
 }
 
 /** A configuration was "bad" if it exceeded a limit or had an invalid run, and "doubtful" if that was open. */

@@ -62,6 +62,8 @@ const PARTS_OF_RUN: Record<string, (run: RunDirectory) => unknown> = {
   "result.json": (run) => run.result(),
   "cross-check.json": (run) => run.crossCheck(),
   "cause.json": (run) => run.read().result?.cause,
+  "probes.jsonl": (run) => run.read().history.columns.probes,
+  "requests.jsonl": (run) => run.read().requests,
   "trace.jsonl": (run) => run.read().trace,
   "messages.jsonl": (run) => run.read().messages,
   "files.jsonl": (run) => run.read().files,

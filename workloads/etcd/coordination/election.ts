@@ -62,6 +62,7 @@ export const election: WorkloadFactory<KvApi> = {
     const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
     return withWatchProbe(FOLLOWS, {
       name: "election",
+      waits: ["campaign", "follow"],
       functions: electionFunctions,
       generator: thinning(
         { f: "campaign" },

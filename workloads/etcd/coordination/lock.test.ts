@@ -4,11 +4,15 @@ import { UNCONFIRMED } from "../../../checkers/coordination/mutual-exclusion.ts"
 import { BEHIND, BEHIND_ANOTHER, GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import { historyOf, steady } from "../../../core/timeline/testing/model-server.ts";
-import { timelineOf } from "../../../core/timeline/timeline.ts";
+import { trafficOf } from "../../../core/timeline/traffic.ts";
 import { builtins } from "../../../src/registry.ts";
 import { runInMemory } from "../../../src/run/stored-run.ts";
 import { ApiError } from "../client/api.ts";
 import { lock } from "./lock.ts";
+
+/** The requests that liveness takes for unserved. */
+const missesIn = (history) =>
+  trafficOf(history).tracks.flatMap(({ misses }) => misses.filter(({ symptom }) => symptom !== "refused"));
 
 it("does not blame the cluster if clients give up before an answer can come", async () => {
   const plan = { workload: "lock", faults: [], nodes: 3, concurrency: 2, duration: 1, seed: 1 };
@@ -23,8 +27,7 @@ it.each([`${GAVE_UP}${BEHIND}7`, GAVE_UP + BEHIND_ANOTHER, TAKEN])(
   "a client that has seen another holder has seen no outage: %s",
   (error) => {
     const outagesWith = (text: string) =>
-      timelineOf(historyOf(steady(9, 0.1), ({ at }) => (at > 3 && at < 6 ? { error: text, took: 2 } : {})))
-        .outages;
+      missesIn(historyOf(steady(9, 0.1), ({ at }) => (at > 3 && at < 6 ? { error: text, took: 2 } : {})));
     expect(outagesWith(error)).toEqual([]);
     expect(outagesWith(GAVE_UP)).not.toEqual([]);
   },
@@ -37,13 +40,14 @@ it.each([
   const waiting = [2, 2.2].map((at, i) => ({ at, thread: 3 * i, f, value }));
   const script = [...waiting, { at: 4.5, thread: 0, f: release, value: null }];
   const plan = { workload, faults: [], nodes: 3, seed: 1, availability: { outage: 1 }, script };
-  const { history } = await runInMemory(plan, builtins);
+  const { history, result } = await runInMemory(plan, builtins);
   expect(history.client[1]).toMatchObject({ type: "ok", completeTime: expect.closeTo(4.5e9, -9) });
-  expect(timelineOf(history).outages).toEqual([]);
+  expect(missesIn(history)).toEqual([]);
+  expect(result.verdicts.find(({ checker }) => checker === "availability").validity).toBe("valid");
 });
 
 it("a wait for a lock is an outage from the time of the release", () => {
-  const { outages } = timelineOf(
+  const misses = missesIn(
     parseHistory(`
       1s     0@n1 invoke acquire {"ttl":9}
       1010ms 0@n1 ok     acquire {"ttl":9}
@@ -52,7 +56,7 @@ it("a wait for a lock is an outage from the time of the release", () => {
       4010ms 0@n1 ok     release
       7s     1@n1 ok     acquire {"ttl":9}`),
   );
-  expect(outages.map(({ length }) => Math.round(length / 1e9))).toEqual([3]);
+  expect(misses.map(({ sent, ended }) => Math.round((ended - sent) / 1e9))).toEqual([3]);
 });
 
 it("a script without faults has no operation that fails", async () => {

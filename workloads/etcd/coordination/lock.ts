@@ -115,6 +115,7 @@ export const lock: WorkloadFactory<KvApi> = {
     const acquire: Call<LockSignature> = { f: "acquire", value: { ttl, ...patient } };
     return untyped<LockSignature, KvApi>({
       name: "lock",
+      waits: ["acquire", "increment"],
       functions: lockFunctions,
       generator: thinning(
         { f: "acquire", patient: acquire },

@@ -79,6 +79,7 @@ export const registry: WorkloadFactory<KvApi> = {
     const ttls = new Set<number>();
     return withWatchProbe(FOLLOWS, {
       name: "registry",
+      waits: ["follow"],
       functions: registryFunctions,
       generator: eachThread(
         stateful<RegistrySignature, Instance>(idle, traffic(parsed, concurrency, clientsMove)),

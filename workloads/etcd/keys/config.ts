@@ -48,6 +48,7 @@ export const config: WorkloadFactory<KvApi> = {
     const keys = Array.from({ length: parts }, (_, i) => PREFIX + String(i).padStart(2, "0"));
     return withWatchProbe(FOLLOWS, {
       name: "config",
+      waits: ["follow"],
       functions: () => ({
         update: {
           argument: z.strictObject({ token: natural }),

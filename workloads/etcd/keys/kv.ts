@@ -121,6 +121,7 @@ function create(
   );
   return {
     name: "kv",
+    waits: ["watch"],
     functions: kvFunctions,
     generator: weightedMix([shares, kvLoad(weights, keys)], [watch, follower]),
     final: concurrencyLimit(1, concat(...ranges, ...(watch > 0 ? [rest] : []))),

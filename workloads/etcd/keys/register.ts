@@ -27,6 +27,7 @@ import { parseOptions } from "../../options.ts";
 import { beforeWriting } from "../client/adapter.ts";
 import type { KvApi } from "../client/api.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
+import { sharedEtcdProbes } from "../client/probes.ts";
 import type { Compare, KeyValue, Revision } from "../client/request.ts";
 import { createdAt, revisionOf, sendWrite, txn, unchanged } from "../requests.ts";
 
@@ -108,6 +109,7 @@ export const registerWorkload: WorkloadFactory<KvApi> = {
       checkers: [linearizable, ordered, durable],
       hasStatelessClients: true,
       singleCalls: SINGLE_CALLS,
+      ...(options.shared && { prober: sharedEtcdProbes }),
       open: (api) => open(api, options, used),
     });
   },

@@ -122,6 +122,7 @@ export const mirror: WorkloadFactory<KvApi> = {
     const pool: Pool = { ...parsed, keys, lag: 3 };
     const workload: Workload<MirrorSignature, KvApi> = {
       name: "mirror",
+      waits: ["look"],
       functions: () => ({ ...changeFunctions(pool), look: PLAIN_READ }),
       generator: eachThread(
         stateful<MirrorSignature, Memory>(

@@ -63,6 +63,7 @@ export const quiet: WorkloadFactory<KvApi> = {
     };
     return untyped<QuietSignature, KvApi>({
       name: "quiet",
+      waits: ["poll", "replay", "notify", "handover"],
       functions: () => ({
         put: { argument: z.strictObject({ key: keyUnder(PREFIX) }), draw: () => ({ key: `${PREFIX}0` }) },
         poll: PLAIN_READ,

@@ -158,6 +158,7 @@ export const watch: WorkloadFactory<KvApi> = {
     };
     const workload: Workload<WatchSignature, KvApi> = {
       name: "watch",
+      waits: ["watch"],
       functions,
       ...(isShared && {
         functions: withoutCompaction,

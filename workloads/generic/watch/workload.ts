@@ -66,6 +66,7 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
     };
     const workload = overClient<Signature, WatchClient>({
       name: "watch",
+      waits: ["watch"],
       functions: () => ({
         put: {
           argument: z.strictObject({

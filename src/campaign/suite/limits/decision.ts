@@ -77,9 +77,7 @@ export interface Open {
   readonly wantsRuns: boolean;
 }
 
-/** A limit applies to every test, so it cannot be moved to a test with better bounds. */
-const FOR_ROUGH_BOUNDS =
-  "Give the test a shorter `timeout`, such as 0.5, since a waiting client cannot see when the service returns. If the bounds stay rough, raise its `rate`, give it another workload, or remove the limit.";
+const FOR_UNFINISHED = "Give the test a longer `duration` or `timeout`, or remove the limit.";
 
 /** The level of significance for counts of runs. It is a tenth of the usual level, since they are tested after each round. */
 export const RARE = 0.005;
@@ -232,20 +230,20 @@ export function decide(
   const isWithin = pairs.length >= fewestPairs(1) && staysWithin(bound, roomFor(pairs.length));
   if (pairs.length > 0 && (isWithin || isUnchanged))
     return { result: "held", seeds, ...(ratio.value > bound && { isTooSmall: true }) };
-  const isRough = hasBounds(pairs, "a") || hasBounds(pairs, "b");
-  if (isRough && most.ratio.value > bound && !(least.ratio.value > bound)) {
+  const isUnfinished = hasBounds(pairs, "a") || hasBounds(pairs, "b");
+  if (isUnfinished && most.ratio.value > bound && !(least.ratio.value > bound)) {
     const side = count.b.bounds > 0 ? "b" : "a";
-    const why = `the requests gave only rough bounds for it ${inRuns(count[side].bounds, side)}`;
+    const why = `it was unfinished ${inRuns(count[side].bounds, side)}`;
     const isHopeless = most.likely.low > bound && least.likely.high < bound;
     // Equal runs show that nothing has changed, once there are enough of them.
-    return { ...open("lower bound", why, alike > 0 || !isHopeless, side), remedy: FOR_ROUGH_BOUNDS };
+    return { ...open("lower bound", why, alike > 0 || !isHopeless, side), remedy: FOR_UNFINISHED };
   }
   if (isSeldom) return open("not measured", `it was measured in only ${measured}`, true, "b");
   const change = Math.round(100 * (ratio.value - 1));
   const known = Number.isFinite(change)
     ? `has changed by ${change > 0 ? "+" : ""}${change}%`
     : "was 0 before";
-  const amount = isRough ? "is known only within bounds" : known;
+  const amount = isUnfinished ? "is unfinished in some runs" : known;
   const why = `it ${amount}, but ${counted(pairs.length, "seed")} cannot show whether it keeps the limit of ${limit}%`;
   return open("too few runs", why, true);
 }

@@ -276,7 +276,7 @@ export class Measuring {
     needsNoRoom = false,
   ): Decision {
     const { cell, source, isOutOfTime } = check;
-    if (!source.checkout && !isComparable(source, metric.name, { ...cell.plan, client: cell.client })) {
+    if (!source.checkout && !isComparable(source, metric.name)) {
       const why = "another release of Faultline has measured the reference, and in another way";
       return { result: "open", obstacle: "other method", side: "a", why, wantsRuns: false };
     }
@@ -313,12 +313,7 @@ export class Measuring {
           );
           if (reason !== undefined)
             check.failure = new Unavailable(`${SIDES[side]} cannot run the test: ${reason}`);
-          else if (
-            check.limits.some(
-              ({ metric }) =>
-                !isComparable({ methods }, metric.name, { ...check.cell.plan, client: check.cell.client }),
-            )
-          )
+          else if (check.limits.some(({ metric }) => !isComparable({ methods }, metric.name)))
             check.failure = new Unavailable(
               "the reference has a release of Faultline that measures in another way",
             );

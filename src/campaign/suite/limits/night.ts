@@ -340,7 +340,7 @@ function sinceLastNight(
 ): Decision {
   const [metric, b] = [watchedMetric(figure), measuring.runsOf(cell)];
   if (b.every((run) => run.figures?.[figure] === undefined)) return { result: "absent", seeds: b.length };
-  if (source?.runs === undefined || !isComparable(source, figure, { ...cell.plan, client: cell.client }))
+  if (source?.runs === undefined || !isComparable(source, figure))
     return {
       result: "open",
       obstacle: source ? "other method" : "no earlier night",

@@ -247,9 +247,7 @@ export class References {
       if (!isWanted(summary, directory) || summary === undefined) continue;
       const isAlike =
         this.#selectionOf(cell).isAlike(summary.overrides) &&
-        limits.every(({ metric }) =>
-          isComparable(summary, metric.name, { ...cell.plan, client: cell.client }),
-        );
+        limits.every(({ metric }) => isComparable(summary, metric.name));
       const source =
         isAlike && this.inFigures(cell, directory.path, () => figuresOfNight(directory.path, summary));
       if (source) return source;

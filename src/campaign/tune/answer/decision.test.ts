@@ -165,15 +165,17 @@ it("shows the outage of each fault, two groups of runs, and how rare a missed ev
     faultSchedule: [1, 4].map((at) => ({ at, fault: "kill", target: at > 1 ? "leader" : "follower" })),
   };
   const outages = ({ nodes }, seed) => ({
-    outages: [0, nodes === 5 ? 9 : seed === 0 ? 2.5 : 1.5].map((seconds, entry) => ({
+    outages: [0.03, nodes === 5 ? 9 : seed === 0 ? 2.5 : 1.5].map((seconds, entry) => ({
       fault: "kill",
       entry,
       seconds,
     })),
   });
   const text = printed({ goal, base, vary: { nodes: [3, 5] } }, [[1, 1, 1, 4], 9], outages);
-  expect(text).toMatch(/of a follower at 1 s +of the leader at 4 s\n +nodes=3 +none +1.5 s \(2.5 s\)/);
-  expect(text).toContain("the kill of the leader stops the service for a median of 1.5 s (longest: 2.5 s)");
+  expect(text).toMatch(
+    /of a follower at 1 s +of the leader at 4 s\n +nodes=3 +0.03 s \(0.03 s\) +1.5 s \(2.5 s\)/,
+  );
+  expect(text).toContain("the outage after the kill of the leader has a median of 1.5 s (longest: 2.5 s)");
   expect(text).toContain("two groups: the mean outage is about 1 s in 30 runs and about 4 s in 10 runs");
   expect(text).toMatch(/40 seeds can miss an event that hits up to \d+%/);
 });
@@ -356,7 +358,7 @@ describe("figures that may mislead", () => {
 
   it.each([
     [{}, "worse"],
-    [{ isCongested: true, isLowerBound: true }, undefined],
+    [{ isUnfinished: true }, undefined],
   ])("calls a lower throughput with %j: %s", (flags, verdict) => {
     const { rated } = having(
       { goal, metrics: ["throughput"] },
@@ -376,17 +378,6 @@ describe("figures that may mislead", () => {
       load: { ...shares, rate: 0, clients: concurrency, timeout: 1, requests: 9, isOpenLoop: false },
     }));
     expect(text.includes("the number of clients may limit the throughput")).toBe(isSaid);
-  });
-
-  it.each([
-    [40, /timeout=1 +no data$/m],
-    [3, /timeout=1 +none, no data in 3 of 40$/m],
-    [0, /timeout=1 +none$/m],
-  ])("shows that nothing was observed after a fault in %i runs", (count, cell) => {
-    const outages = (_, seed) => ({
-      outages: [{ fault: "kill", seconds: 0, ...(seed < count && { isLowerBound: true }) }],
-    });
-    expect(printed(two, [0, 0], outages)).toMatch(cell);
   });
 
   it("warns of a short latency in the headline, although another metric comes first", () => {

@@ -1,7 +1,7 @@
 /** The answer to a question such as "How slow may the disk be?", in words. */
 import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { capital, listed } from "../../../../reports/html/format.ts";
-import { AFTERMATH } from "../../../metrics/measurements.ts";
+import { AFTERMATH } from "../../../metrics/rates.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { scheduledField } from "../../../settings/scheduled-faults.ts";
 import { SPELLINGS } from "../../../settings/spellings.ts";

@@ -1,8 +1,7 @@
 /** A study has a value for each run, or says which runs lack one. */
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../../../core/plan.ts";
-import { SECOND } from "../../../../core/runtime/runtime.ts";
-import { Measured } from "../../../metrics/measured.ts";
+import { MeasuredRun } from "../../../metrics/measured-run.ts";
 import { builtins } from "../../../registry.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
 import { withStudyLoad } from "../load/settings.ts";
@@ -13,9 +12,7 @@ async function sampleOf(metric: string, plan: PlanInput) {
   const base = { workload: "set", nodes: 3, rate: 20, duration: 6, network: { steady: true }, ...plan };
   const faults = plan.faultSchedule?.map(({ fault }) => fault);
   const run = await runInMemory(withStudyLoad({ ...base, faults }, [metric], builtins), builtins);
-  return new Measured(run, { duration: base.duration * SECOND, skipsHarmlessFaults: true }).samples([metric])[
-    metric
-  ];
+  return new MeasuredRun(run).sample(metric);
 }
 
 it.each([10, 11, 12])("measures each failover across regions (seed %i)", async (seed) => {
@@ -46,18 +43,16 @@ it.each([
     };
     const [kill, power] = [await after("kill"), await after("power")];
     expect(power.value).toBeLessThan(kill.value + most);
-    if (!power.isLowerBound) expect(power.value).toBeGreaterThan(kill.value - 0.3);
+    expect(power.value).toBeGreaterThan(kill.value - 0.3);
   },
 );
 
-it("tells runs without a value, without a visible outage and without its end apart", () => {
-  const unseen = { outage: { value: 0, isRough: true, isLowerBound: true, most: 0.4 } };
-  const seen = { outage: { value: 2, isRough: true }, failover: { value: 2 } };
-  const readings = [unseen, unseen, seen].map((samples) => ({ validity: "valid", samples }));
-  expect(measuringGaps({ metrics: ["outage", "failover"] }, readings).map(({ what }) => what)).toEqual([
-    "the end of an outage in 1 run",
-    "whether 2 runs had a brief outage",
-    "failover in 2 runs",
+it("names the runs without a value, and their reason", () => {
+  const late = { samples: { outage: { value: 2 } }, missing: { failover: "a probe was late" } };
+  const seen = { samples: { outage: { value: 2 }, failover: { value: 2 } } };
+  const readings = [late, late, seen].map((each) => ({ validity: "valid", ...each }));
+  expect(measuringGaps({ metrics: ["outage", "failover"] }, readings)).toMatchObject([
+    { what: "failover in 2 runs", why: "a probe was late" },
   ]);
 });
 

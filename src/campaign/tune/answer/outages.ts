@@ -97,6 +97,6 @@ export function worstOutage(study: Study, own: Rated | undefined): string[] {
   const target = scheduledIn(own, entry)?.target;
   const cause = `${entry === undefined ? "a" : "the"} ${nounOfFault(fault)}${ofTargets(target ? [target] : [])}`;
   return [
-    `With ${mentionOf(study, own)}, ${cause} stops the service for a median of ${typicalOf(worst)} (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s)${share}.`,
+    `With ${mentionOf(study, own)}, the outage after ${cause} has a median of ${typicalOf(worst)} (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s)${share}.`,
   ];
 }

@@ -1,7 +1,6 @@
 /** A study claims no more than its runs prove. */
 import { expect, it } from "vitest";
-import type { Sample } from "../../../metrics/metric.ts";
-import { withoutGuess } from "../../../metrics/rough-outages.ts";
+import type { Figure } from "../../../metrics/metric.ts";
 import type { LoadFigures } from "../load/profile.ts";
 import { rate } from "../rating/rate.ts";
 import type { Measurement } from "../rating/rated.ts";
@@ -11,10 +10,10 @@ import { shortageOf } from "./out-of-time.ts";
 
 const LOAD: LoadFigures = {
   ...{ rate: 20, clients: 6, timeout: 5, requests: 100, isOpenLoop: true },
-  ...{ lost: 0, rejected: 0, misdirected: 0, waited: 0, heldBack: 0 },
+  ...{ lost: 0, rejected: 0, waited: 0, heldBack: 0 },
 };
 
-function runsOf(setting: string, metric: string, sample: Sample, load: LoadFigures = LOAD): Measurement {
+function runsOf(setting: string, metric: string, sample: Figure, load: LoadFigures = LOAD): Measurement {
   const readings = Array.from({ length: 40 }, (_, seed) => ({
     ...{ seed, validity: "valid" as const, summary: "", load, fingerprint: `${setting} ${seed}` },
     samples: { [metric]: { ...sample, value: sample.value * (1 + seed / 4_000) } },
@@ -22,53 +21,25 @@ function runsOf(setting: string, metric: string, sample: Sample, load: LoadFigur
   return { network: "lan", setting, plan: {}, readings };
 }
 
-function roughly(value: number, least: number, most: number): Sample {
-  return withoutGuess({ value, bounds: { least, most } });
-}
-
-it.each<[number, Sample["bounds"], boolean | undefined]>([
-  [0, { least: 0, most: 3.1 }, undefined],
-  [0.5, { least: 0, most: 3.1 }, undefined],
-  [2, { least: 0, most: 3.1 }, undefined],
-  [4, { least: 0, most: 3.1 }, true],
-  [0.5, { least: 0.8, most: 3.1 }, false],
-  [0.5, undefined, false],
-  [2, undefined, true],
-])("a limit of %d s on an outage of 1.1 s within %o is kept: %s", (limit, bounds, isKept) => {
+it.each<[number, boolean, boolean | undefined]>([
+  [0.5, true, false],
+  [2, true, undefined],
+  [0.5, false, false],
+  [2, false, true],
+])("a limit of %d s on an outage of 1.1 s (unfinished: %s) is kept: %s", (limit, isUnfinished, isKept) => {
   for (const metric of ["longest-outage", "mean-outage", "failover"]) {
     const fields = { settings: { a: {} }, metrics: [metric], limits: { [metric]: limit } };
     const study = parseStudy({ name: "s", question: "?", ...fields }, "s");
-    const [own] = rate(study, [runsOf("a", metric, withoutGuess({ value: 1.1, bounds }))], false);
+    const figure = { value: 1.1, ...(isUnfinished && { isUnfinished }) };
+    const [own] = rate(study, [runsOf("a", metric, figure)], false);
     expect(own?.keepsLimits, metric).toBe(isKept);
   }
 });
 
-it.each<[string, Sample, Sample, string]>([
-  ["two guesses", roughly(1, 0, 3.1), roughly(2, 0, 3.1), "undecided"],
-  ["two equal guesses", roughly(1, 0, 3.1), roughly(1, 0, 3.1), "undecided"],
-  ["a guess that may be longer", roughly(1, 0.5, 3.1), { value: 2 }, "undecided"],
-  ["a guess that may be shorter", { value: 1 }, roughly(2, 0.5, 3.1), "undecided"],
-  ["a guess that must be shorter", roughly(1, 0, 3.1), { value: 5 }, "worse"],
-  ["a guess that must be longer", { value: 1 }, roughly(3, 2, 5), "worse"],
-])("a goal ranks %s only by the bounds", (_, a, b, standing) => {
-  for (const goal of ["outage", "longest-outage", "failover"]) {
-    const study = parseStudy(
-      { name: "s", question: "?", settings: { a: {}, b: {} }, metrics: [goal], goal },
-      "s",
-    );
-    const rated = rate(study, [runsOf("a", goal, a), runsOf("b", goal, b)], false);
-    const rival = rated.find((each) => each.standing !== "best");
-    expect([rival.standing, rival.obstacle !== undefined], goal).toEqual([
-      standing,
-      standing === "undecided",
-    ]);
-  }
-});
-
-it("one run without a value keeps a mean from winning, and from keeping a limit", () => {
+it("one unfinished run keeps a mean from winning, and from keeping a limit", () => {
   const fields = { name: "s", question: "?", settings: { a: {}, b: {} }, metrics: ["failover"] };
   const [a, b] = [runsOf("a", "failover", { value: 1 }), runsOf("b", "failover", { value: 2 })];
-  Object.assign(a.readings[0].samples.failover, { isLowerBound: true });
+  Object.assign(a.readings[0].samples.failover, { isUnfinished: true });
   const rated = (more: object) => rate(parseStudy({ ...fields, ...more }, "s"), [a, b], false);
   expect(rated({ goal: "failover" })[1].standing).toBe("undecided");
   expect(rated({ limits: { failover: 5 } }).map(({ keepsLimits }) => keepsLimits)).toEqual([undefined, true]);

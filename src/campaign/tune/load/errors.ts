@@ -1,25 +1,24 @@
 /** Which errors the unserved requests got. Errors that differ only in their numbers count as one. */
+
 import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
+import type { History } from "../../../../core/history/history.ts";
+import type { RequestRecord } from "../../../../core/result/requests.ts";
 import { shortened } from "../../../../reports/html/html.ts";
-import type { Request } from "../../../metrics/requests.ts";
 
 export const ErrorCount = z.object({ error: z.string(), requests: z.number() }).readonly();
 export type ErrorCount = z.infer<typeof ErrorCount>;
 
 const MOST = { errors: 5, characters: 160 };
 
-export function errorsOf(unserved: readonly Request[]): ErrorCount[] {
+export function errorsOf(unserved: readonly RequestRecord[], { client }: History): ErrorCount[] {
+  const errors = new Map(client.flatMap(({ invokeIndex, error }) => (error ? [[invokeIndex, error]] : [])));
   return commonest(
-    unserved.map(
-      ({
-        outcome,
-        error = outcome === "unsent" ? "timed out while all clients were busy" : "no response",
-      }) => ({
-        error: shortened(error.replace(/\s+/g, " "), MOST.characters),
-        requests: 1,
-      }),
-    ),
+    unserved.map(({ index }) => {
+      const error =
+        index === undefined ? "timed out while all clients were busy" : (errors.get(index) ?? "no response");
+      return { error: shortened(error.replace(/\s+/g, " "), MOST.characters), requests: 1 };
+    }),
   );
 }
 

@@ -1,15 +1,13 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
+import type { RequestRecord } from "../../../../core/result/requests.ts";
 import { atRank } from "../../../../core/statistics/rank.ts";
-import type { Request } from "../../../metrics/requests.ts";
 import { latenciesByKind, PooledLatencies } from "./latencies.ts";
 
-const requestOf = (ms: number): Request => ({
+const requestOf = (ms: number): RequestRecord => ({
   f: ms % 2 ? "read" : "write",
   due: 0,
-  waited: 0,
-  deadline: 0,
-  latency: ms * 1e6,
+  end: ms / 1_000,
   outcome: ms === Infinity ? "lost" : "served",
 });
 

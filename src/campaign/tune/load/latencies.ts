@@ -2,24 +2,25 @@
 
 import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
-import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
+import type { RequestRecord } from "../../../../core/result/requests.ts";
 import { rankOf } from "../../../../core/statistics/rank.ts";
 import { type Interval, sumOf } from "../../../../core/statistics.ts";
+import { latencyOf, timedAmong } from "../../../../core/timeline/load-requests.ts";
 import type { Period } from "../../../../core/timeline/periods.ts";
-import type { Measured } from "../../../metrics/measured.ts";
-import { watchDelays } from "../../../metrics/measurements.ts";
-import { byLatency, type Request } from "../../../metrics/requests.ts";
+import type { MeasuredRun } from "../../../metrics/measured-run.ts";
 import { type Bucket, boundsOfPercentile } from "../../../metrics/statistics/percentile.ts";
+import { watchDelays } from "../../../metrics/watches.ts";
 
 /** By kind of operation, a histogram of milliseconds to three digits. Null stands for the requests without a response. */
 export const Latencies = z.record(z.string(), z.array(z.tuple([z.number().nullable(), z.number()])));
 export type Latencies = z.infer<typeof Latencies>;
 
-export function latenciesByKind(requests: readonly Request[]): Latencies {
-  const bucketOf = ({ outcome, latency }: Request): number | null =>
-    outcome === "lost" || outcome === "unsent" ? null : Number((latency / MILLISECOND).toPrecision(3));
+export function latenciesByKind(requests: readonly RequestRecord[]): Latencies {
+  const bucketOf = (request: RequestRecord): number | null =>
+    request.outcome === "served" ? Number(latencyOf(request).toPrecision(3)) : null;
+  const fastestFirst = timedAmong(requests).sort((a, b) => latencyOf(a) - latencyOf(b) || 0);
   return Object.fromEntries(
-    [...groupBy(byLatency(requests), ({ f }) => f)].map(([f, own]) => [
+    [...groupBy(fastestFirst, ({ f }) => f)].map(([f, own]) => [
       f,
       [...groupBy(own, bucketOf)].map(([bucket, { length }]) => [bucket, length]),
     ]),
@@ -27,7 +28,7 @@ export function latenciesByKind(requests: readonly Request[]): Latencies {
 }
 
 /** `overdue` counts those of the events that never came, and whose lag is therefore only their wait. */
-export function watchLagsOf(measured: Measured, periods?: readonly Period[]): Latencies {
+export function watchLagsOf(measured: MeasuredRun, periods?: readonly Period[]): Latencies {
   const { delays = [], overdue = 0 } = watchDelays(measured, periods);
   return { event: delays as [number, number][], ...(overdue > 0 && { overdue: [[null, overdue]] }) };
 }

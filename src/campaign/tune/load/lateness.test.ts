@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
 import { ArrivalQueues } from "../../../../core/runner/arrivals.ts";
-import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
-import { requestsOf } from "../../../metrics/requests.ts";
+import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
+import { steadyRequests } from "../../../../core/timeline/load-requests.ts";
 import { remarksOn } from "../remarks.ts";
 import { loadFiguresOf, meanLoad } from "./profile.ts";
 
 /** The remarks on a real run in which every request is sent 30 ms after it was due. */
 function remarksIf(areClientsBusy: boolean): string {
-  const plan = { rate: 10, duration: 1, timeout: 1, concurrency: 1 };
+  const plan = { rate: 10, duration: 1, timeout: 1, concurrency: 1, place: "processes" };
   const queues = new ArrivalQueues(plan, 1, 0, () => true);
   const operations = Array.from({ length: 10 }, (_, index) => {
     const due = queues.dueTime(index);
@@ -16,9 +16,8 @@ function remarksIf(areClientsBusy: boolean): string {
     queues.record({ type: "invoke", index, time }, 0, index);
     return { type: "ok", f: "read", invokeIndex: index, invokeTime: time, completeTime: time + 1 };
   });
-  const arrivals = [queues.arrivals];
-  const requests = requestsOf(operations, { arrivals, timeout: SECOND, isReal: true, firstFault: Infinity });
-  const load = meanLoad([loadFiguresOf({ requests, asked: requests, operations, run: { arrivals } }, plan)]);
+  const requests = steadyRequests({ client: operations, end: Infinity }, [queues.arrivals], [], true);
+  const load = meanLoad([loadFiguresOf({ requests, operations, run: { plan, requests, result: {} } }, 0)]);
   return remarksOn({ metrics: ["latency"], limits: {} }, [{ setting: "a", load }], []).join(" ");
 }
 

@@ -6,7 +6,7 @@ import { curvesOf } from "./profile.ts";
 function servedWith(back: number) {
   const requests = Array.from({ length: 20 * Math.max(4, back) + 1 }, (_, i) => {
     const due = i / 20;
-    return { outcome: "served", due: due * SECOND, latency: due < 1 ? 0 : Math.max(0, back - due) * SECOND };
+    return { outcome: "served", due, end: due < 1 ? due : Math.max(due, back) };
   });
   const plan = { duration: 4, rate: 20, faultSchedule: [] };
   return curvesOf({ requests, faults: [{ from: SECOND }] }, plan).servedAroundFault;
@@ -21,8 +21,8 @@ it.each([2, 4, 5, 9, 30])("plots the requests served until an outage has ended a
 it.each([7, 15, 50])("plots a steady load as a level line in a run of %d s", (duration) => {
   const requests = Array.from({ length: 20 * duration }, (_, i) => ({
     outcome: "served",
-    due: (i * SECOND) / 20,
-    latency: SECOND / 100,
+    due: i / 20,
+    end: i / 20 + 0.01,
   }));
   const plan = { duration, rate: 20, faultSchedule: [] };
   const { servedAroundFault } = curvesOf({ requests, faults: [{ from: SECOND }] }, plan);

@@ -3,13 +3,15 @@
 import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
 import type { Plan } from "../../../../core/plan.ts";
-import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
+import type { RequestRecord } from "../../../../core/result/requests.ts";
+import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { playOf } from "../../../../core/script/play.ts";
 import { atRank } from "../../../../core/statistics/rank.ts";
 import { meanOf, median } from "../../../../core/statistics.ts";
+import { latenciesOf } from "../../../../core/timeline/load-requests.ts";
 import { GAVE_UP } from "../../../../core/timeline/requests.ts";
-import type { Measured } from "../../../metrics/measured.ts";
-import { byLatency, fallsBehind, shareOf } from "../../../metrics/requests.ts";
+import type { MeasuredRun } from "../../../metrics/measured-run.ts";
+import { fallsBehind } from "./keeping-up.ts";
 
 const share = z.number().min(0).max(1);
 const curve = z.array(z.tuple([z.number(), z.number()]));
@@ -24,10 +26,11 @@ export const LoadFigures = z.object({
   timeout: z.number(),
   requests: z.number(),
   isOpenLoop: z.boolean(),
-  /** The shares of the requests that failed or timed out, that were rejected, that went to the wrong node, and that waited for a client. */
+  /** The shares of the requests that failed or timed out, that were rejected, and that waited for a client. */
   lost: share,
   rejected: share,
-  misdirected: share,
+  /** Only in the studies of earlier releases: the share that went to a node that was down. */
+  misdirected: share.optional(),
   waited: share,
   /** The share of the requests that the tester sent late although a client was free, and their mean delay. Missing if it was not measured. */
   late: share.optional(),
@@ -63,46 +66,50 @@ const INTERVALS = { before: 10, after: 80 };
 const LONGEST_TIMELINE_SECONDS = 60;
 const REQUESTS_PER_INTERVAL = 3;
 
-export function loadFiguresOf(measured: Measured, plan: Plan): LoadFigures {
-  const { requests, asked, operations, run } = measured;
-  const retried = asked.filter(({ isRetried }) => isRetried).length;
-  const conflicted = shareOf(asked, "conflicted");
+/** `heldBack` counts the requests that were due, and that the workload did not make. */
+export function loadFiguresOf({ requests, operations, run }: MeasuredRun, heldBack: number): LoadFigures {
+  const { plan } = run;
+  const count = Math.max(1, requests.length);
+  const shareOf = (...outcomes: readonly RequestRecord["outcome"][]): number =>
+    requests.filter(({ outcome }) => outcomes.includes(outcome)).length / count;
+  const retried = requests.filter(({ isRetried }) => isRetried).length;
+  const conflicted = shareOf("conflicted");
   const givenUp = operations.filter(({ error }) => error?.startsWith(GAVE_UP));
   const waits = operations.filter(({ f }) => f === givenUp[0]?.f);
-  const heldBack = (run.arrivals ?? []).reduce((sum, each) => sum + each.heldBack, 0);
-  const count = Math.max(1, requests.length);
-  const delays = requests.flatMap(({ isLate, waited }) => (isLate ? waited / MILLISECOND : []));
+  const delayed = requests.filter(({ due, sent = Infinity }) => sent > due);
+  const isReal = plan.place !== "simulated";
+  const delays = delayed.flatMap(({ due, sent, isQueued }) =>
+    isReal && !isQueued && sent ? 1_000 * (sent - due) : [],
+  );
   return {
     rate: plan.rate,
     clients: plan.concurrency,
     timeout: plan.timeout,
-    requests: asked.length,
-    isOpenLoop: run.arrivals !== undefined,
-    lost: shareOf(asked, "lost", "unsent"),
-    rejected: shareOf(asked, "rejected"),
-    misdirected: shareOf(asked, "misdirected"),
-    waited:
-      requests.filter(({ waited, isLate, isBehindWaits }) => waited > 0 && !isLate && !isBehindWaits).length /
-      count,
+    requests: requests.length,
+    isOpenLoop: run.requests !== undefined && run.result.waits === undefined,
+    lost: shareOf("lost", "unsent"),
+    rejected: shareOf("rejected"),
+    waited: (delayed.length - delays.length) / count,
     ...(delays.length > 0 && { late: delays.length / count, lateMs: meanOf(delays) }),
     heldBack: heldBack / (heldBack + count),
-    ...(retried > 0 && { retried: retried / asked.length }),
+    ...(retried > 0 && { retried: retried / count }),
     ...(conflicted > 0 && { conflicted }),
     ...(givenUp.length > 0 && { gaveUp: givenUp.length / waits.length }),
-    ...(run.arrivals && fallsBehind(requests) && { isBehind: true }),
+    ...(run.requests && fallsBehind(requests) && { isBehind: true }),
   };
 }
 
-export function curvesOf(measured: Measured, plan: Plan): Curves {
-  const sorted = byLatency(measured.requests);
+export function curvesOf(measured: MeasuredRun, plan: Plan): Curves {
+  const sorted = latenciesOf(measured.requests);
+  const slowest = Math.max(1_000 * plan.timeout, sorted.findLast(Number.isFinite) ?? 0);
   const percentiles = PERCENTILES.filter((percent) => (1 - percent / 100) * sorted.length > 0.99).map(
-    (percent): Curve[number] => [percent, (atRank(sorted, percent / 100)?.latency ?? 0) / MILLISECOND],
+    (percent): Curve[number] => [percent, Math.min(atRank(sorted, percent / 100) ?? 0, slowest)],
   );
   return { percentiles, ...timelineOf(measured, plan) };
 }
 
 /** The width of an interval follows from the plan alone, so that the timelines of all seeds can be averaged. */
-function timelineOf({ requests, faults: [fault] }: Measured, plan: Plan): Curves {
+function timelineOf({ requests, faults: [fault] }: MeasuredRun, plan: Plan): Curves {
   const [first, last] = [requests[0], requests.at(-1)];
   if (fault === undefined || first === undefined || last === undefined) return {};
   const span = Math.min(
@@ -114,12 +121,12 @@ function timelineOf({ requests, faults: [fault] }: Measured, plan: Plan): Curves
   // Unless equally many requests are due in each interval, a steady load looks like a sawtooth.
   const period = plan.rate > 0 ? (plan.burstSize ?? 1) / plan.rate : least;
   const width = period * Math.ceil(rounded(least / period));
-  const intervalOf = (time: number): number => Math.floor((time - fault.from) / SECOND / width);
+  const intervalOf = (time: number): number => Math.floor((time - fault.from / SECOND) / width);
   const served = groupBy(
     requests.filter(({ outcome }) => outcome === "served"),
-    ({ due, latency }) => intervalOf(due + latency),
+    ({ end = 0 }) => intervalOf(end),
   );
-  const due = groupBy(byLatency(requests), (each) => intervalOf(each.due));
+  const due = groupBy(requests, (each) => intervalOf(each.due));
   const timeline: { servedAroundFault: Curve; latencyAroundFault: Curve } = {
     servedAroundFault: [],
     latencyAroundFault: [],
@@ -134,9 +141,8 @@ function timelineOf({ requests, faults: [fault] }: Measured, plan: Plan): Curves
   for (let i = Math.max(intervalOf(first.due) + 1, -INTERVALS.before); i < end; i++) {
     const second = (i + 0.5) * width;
     timeline.servedAroundFault.push([second, (served.get(i)?.length ?? 0) / width]);
-    const middle = atRank(due.get(i) ?? [], 0.5);
-    if (middle?.outcome === "served" || middle?.outcome === "rejected")
-      timeline.latencyAroundFault.push([second, middle.latency / MILLISECOND]);
+    const middle = atRank(latenciesOf(due.get(i) ?? []), 0.5) ?? Infinity;
+    if (middle < Infinity) timeline.latencyAroundFault.push([second, middle]);
   }
   return timeline;
 }
@@ -158,7 +164,7 @@ export function meanCurves(all: readonly Curves[]): Curves {
 
 /** Shares and counts are averaged, and the settings are the same in every run. */
 export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
-  const mean = (name: "requests" | "lost" | "rejected" | "misdirected" | "waited" | "heldBack"): number =>
+  const mean = (name: "requests" | "lost" | "rejected" | "waited" | "heldBack"): number =>
     rounded(meanOf(all.map((each) => each[name])) ?? 0);
   const late = meanOf(all.map(({ late = 0 }) => late)) ?? 0;
   const delay = meanOf(all.map(({ late = 0, lateMs = 0 }) => late * lateMs)) ?? 0;
@@ -173,7 +179,6 @@ export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
     requests: mean("requests"),
     lost: mean("lost"),
     rejected: mean("rejected"),
-    misdirected: mean("misdirected"),
     waited: mean("waited"),
     ...(late > 0 && { late: rounded(late), lateMs: rounded(delay / late) }),
     heldBack: mean("heldBack"),

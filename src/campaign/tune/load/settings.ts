@@ -1,9 +1,11 @@
 /** The load of a study: requests that are due at a steady rate, and enough clients to send them when they are due. */
+
 import { writesJournals } from "../../../../cluster/services/journal.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { parsePlan } from "../../../../systems/plan.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { type Registry, systemOf, workloadOf } from "../../../registry.ts";
+import { declaresProbes } from "../../../run/assemble.ts";
 
 /** Each thread has a connection, and a stock SQL database takes only about 100. */
 const MAX_THREADS = { withDatabase: 50, other: 300 };
@@ -17,8 +19,8 @@ const ATTEMPTS_IN_OUTAGE = 1.5;
 const WORKLOADS_OF_SESSIONS = ["lock", "election", "lease", "registry", "session", "watch", "mirror"];
 
 /**
- * Unless the plan sets them, there are so many threads that one is free while all requests of one timeout hang. The end of
- * an outage shows only if some client is asking at that moment, so the load also goes on until the last outage is over.
+ * Unless the plan sets them, there are so many threads that one is free while all requests of one timeout hang. A metric
+ * of outages turns the probes on, if the workload declares any.
  */
 export function withStudyLoad(plan: PlanInput, metrics: readonly string[], registry: Registry): PlanInput {
   const parsed = parsePlan(plan);
@@ -28,8 +30,7 @@ export function withStudyLoad(plan: PlanInput, metrics: readonly string[], regis
   );
   const countsRequests = metrics.some((name) => metricOf(name).ofRequests);
   const needsThreads =
-    awaits !== undefined ||
-    (countsRequests && plan.place !== "attached" && !WORKLOADS_OF_SESSIONS.includes(workload));
+    countsRequests && plan.place !== "attached" && !WORKLOADS_OF_SESSIONS.includes(workload);
   const system = systemOf(plan, registry);
   const { services, clients } = system;
   const most =
@@ -45,6 +46,6 @@ export function withStudyLoad(plan: PlanInput, metrics: readonly string[], regis
     ...(!isSteady && writesJournals(system, parsed) && { measuredLoad: true }),
     ...(needsThreads && { concurrency: threads }),
     ...plan,
-    ...(awaits && { availability: { awaits, ...plan.availability } }),
+    ...(awaits && declaresProbes(parsed, registry) && { availability: { awaits, ...plan.availability } }),
   };
 }

@@ -127,7 +127,7 @@ function singleRuns(study: Study, metric: string, all: readonly Plotted[]): Plot
     .flatMap((each) => {
       const runs = each.readings.flatMap(({ seed, samples: { [metric]: sample } }) => {
         const text = sampleText(metric, sample);
-        return sample && !sample.isLowerBound ? { at: sample.value, label: `seed ${seed}: ${text}` } : [];
+        return sample && !sample.isUnfinished ? { at: sample.value, label: `seed ${seed}: ${text}` } : [];
       });
       const known = each.figures[metric];
       const groups = (each.groups?.[metric] ?? []).map(({ mean, runs }) => ({

@@ -11,7 +11,6 @@ import {
 import { metricOf } from "../../../metrics/table.ts";
 import { withLeaderChanges } from "../figures.ts";
 import type { LoadFigures } from "../load/profile.ts";
-import { hasMoreOutages } from "../outages.ts";
 import type { Study } from "../study.ts";
 import { compared, figure, named } from "../words.ts";
 import { flaw } from "./flaws.ts";
@@ -74,10 +73,7 @@ export function compareBy(
 
 export function standingsBy(goal: string, study: Study, all: readonly Figured[]): Rating[] {
   const within = all.filter((each) => flaw(study, each) === undefined);
-  const flaws = all.map(
-    (each) =>
-      flaw(study, each) ?? gainByFailing(goal, study, each, within) ?? gainByMoreOutages(goal, each, within),
-  );
+  const flaws = all.map((each) => flaw(study, each) ?? gainByFailing(goal, study, each, within));
   const sound = all.filter((_, i) => flaws[i] === undefined);
   const order = [...withLeaderChanges([goal]), ...study.metrics];
   const [best] = sound.toSorted(
@@ -139,17 +135,6 @@ function gainByFailing(
     return { standing: "doubtful", reason };
   }
   return undefined;
-}
-
-/** The mean outage leaves harmless faults out, so a configuration can lower it by turning those into short outages. */
-function gainByMoreOutages(goal: string, own: Figured, others: readonly Figured[]): Rating | undefined {
-  if (!metricOf(goal).isMeanOfOutages) return undefined;
-  const bound = 1 + MARGIN.simulated / 100;
-  const other = others.find(
-    (each) => cost(goal, own) < bound * cost(goal, each) && hasMoreOutages(own.readings, each.readings),
-  );
-  const reason = `more faults interrupt it than ${other?.setting}, and it is down for longer in all`;
-  return other && { standing: "doubtful", reason };
 }
 
 /** Only a configuration with a flaw can be better than the best, and the flaw then gives its standing. */

@@ -12,10 +12,6 @@ import { limitText, named } from "../words.ts";
 import { decisive } from "./order.ts";
 import type { Figured, Measurement, Rated, Rating } from "./rated.ts";
 
-export function blindSpotOf(metric: string, { readings }: Measurement): string | undefined {
-  return readings.map(({ samples }) => samples[metric]?.blindSpot).find(Boolean);
-}
-
 /** Its first run that broke a guarantee, or else the first that is invalid for lack of space. */
 export function violationIn({ readings }: Pick<Rated, "readings">): Reading | undefined {
   const invalid = readings.filter(({ validity }) => validity === "invalid");
@@ -65,6 +61,11 @@ export function flaw({ limits, goal }: Study, candidate: Figured): Rating | unde
     };
   const incomplete = whyUntested(candidate);
   if (incomplete !== undefined) return { standing: "doubtful", reason: incomplete };
+  for (const metric of decisive({ limits, goal })) {
+    const unseen = candidate.readings.find(({ missing }) => missing?.[metric]);
+    if (unseen && candidate.figures[metric] === undefined)
+      return { standing: "doubtful", reason: `no data for ${metric}, since ${unseen.missing?.[metric]}` };
+  }
   if (goal !== undefined && candidate.figures[goal] === undefined)
     return { standing: "bad", reason: noDataFor(goal) };
   let doubt: Rating | undefined = candidate.readings.some(({ validity }) => validity === "valid")
@@ -83,18 +84,23 @@ export function flaw({ limits, goal }: Study, candidate: Figured): Rating | unde
   for (const [metric, limit] of Object.entries(limits)) {
     const known = candidate.figures[metric];
     if (known === undefined) return { standing: "doubtful", reason: noDataFor(metric) };
-    const { better } = metricOf(metric);
+    const unseen = candidate.readings.find(({ missing }) => missing?.[metric]);
+    if (unseen)
+      doubt ??= {
+        standing: "doubtful",
+        reason: `seed ${unseen.seed} has no data for ${metric}, since ${unseen.missing?.[metric]}`,
+      };
+    const { better, ifUnfinished } = metricOf(metric);
     const [least, most] = better === "less" ? [known.low, known.value] : [-known.high, -known.value];
     const bound = better === "less" ? limit : -limit;
     const against = `${named(metric, candidate)}, ${better === "less" ? "above" : "below"} the limit of ${limitText(metric, limit)}`;
     // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.
-    const isBounded = (candidate.upperBounds?.[metric] ?? Infinity) <= limit;
-    if (candidate.lowerBounds?.includes(metric) && !isBounded && most > bound === (better === "more"))
+    if (candidate.lowerBounds?.includes(metric) && most > bound === (better === "more"))
       doubt ??= {
         standing: "doubtful",
         reason: [
           `${named(metric, candidate)}, which may not keep the limit of ${limitText(metric, limit)}`,
-          blindSpotOf(metric, candidate) ?? [],
+          ifUnfinished ?? [],
         ]
           .flat()
           .join(", since "),

@@ -29,7 +29,7 @@ export function withinLimits(study: Study, own: Figured, all: readonly Figured[]
     ? `${lack.made} requests are too few for that percentile, which takes ${lack.needed}; raise the rate, the ${duration} or the seeds`
     : restsOnAbsence(study, open, own)
       ? "the runs cannot rule out rare events"
-      : (own.upperBounds?.[open] ?? own.figures[open]?.value) === 0
+      : own.figures[open]?.value === 0
         ? `${own.readings.length} runs are too few to show that; it takes ${SEEDS_FOR_RARE_EVENTS} (--trials)`
         : "not significantly";
   return { standing: "undecided", reason: `${within(open)}, but ${doubt}` };

@@ -9,8 +9,7 @@ import { meanLoad } from "../load/profile.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
 import { isTimedOut, subjectOf } from "../words.ts";
-import { blindSpotOf } from "./flaws.ts";
-import { cost, isBlurred, mostOf } from "./order.ts";
+import { cost, mostOf } from "./order.ts";
 import type { Figured } from "./rated.ts";
 
 /** Every run exercises these settings, since Faultline itself applies them. */
@@ -40,22 +39,18 @@ export function obstacleTo(
   const hidden = variesRetry && load && whyRetryIsHidden(goal, { ...own, load });
   if ((verdict === "equivalent" || isNear) && hidden) return hidden;
   const [isOwnBound, isBestBound] = [own, best].map(({ lowerBounds }) => lowerBounds?.includes(goal));
-  if (isOwnBound && own.readings.some(({ samples }) => samples[goal]?.isCongested))
-    return `the requests of ${own.setting} waited until they timed out, so its capacity is unknown`;
   if (isThroughput(goal) && (isOwnBound || (isBestBound && verdict === "equivalent")))
     return own.readings.some(({ capacity }) => capacity)
       ? "the load could not be raised until they fell behind"
       : "both kept up with the fixed rate, so the study measured only the offered load";
   const isBestOpen = mostOf(goal, best) === Infinity;
   const isOwnOpen = mostOf(goal, own) === Infinity;
-  const isHidden = isBestOpen || (isOwnOpen ? verdict === "equivalent" : isBlurred(goal, study, own, best));
+  const isHidden = isBestOpen || (isOwnOpen && verdict === "equivalent");
   if (!isThroughput(goal) && isHidden) {
     const bounded = isBestOpen || !isOwnBound ? best : own;
-    const blindSpot = blindSpotOf(goal, bounded);
-    if (blindSpot) return `with ${bounded.setting}, ${blindSpot}`;
     return isTimedOut(goal, bounded)
       ? `so many requests failed or timed out that the ${goal} could not be measured`
-      : `with ${bounded.setting}, the requests give only ${bounded.upperBounds?.[goal] === undefined ? "a lower bound" : "bounds"} of the ${subjectOf(goal)}`;
+      : `with ${bounded.setting}, ${metricOf(goal).ifUnfinished ?? `the runs give only a lower bound of the ${subjectOf(goal)}`}`;
   }
   if (verdict !== "equivalent" || isDeterministic(own.plan)) return undefined;
   const unproven = differingPaths(study, [own.setting, best.setting]).filter(

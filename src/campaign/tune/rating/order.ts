@@ -10,7 +10,7 @@ export function isOrderUnknown(metric: string, own: Figures, other: Figures): bo
   const [mine, theirs] = [own, other].map(({ figures }) => figures[metric]?.value);
   if (mine === undefined || theirs === undefined) return true;
   const smaller = mine > theirs ? other : own;
-  return isBound(metric, smaller) && mostOf(metric, smaller) >= Math.max(mine, theirs);
+  return isBound(metric, smaller);
 }
 
 export function isBound(metric: string, { lowerBounds }: Figures): boolean {
@@ -19,21 +19,12 @@ export function isBound(metric: string, { lowerBounds }: Figures): boolean {
 
 /** The most that a figure can truly be. */
 export function mostOf(metric: string, own: Figures): number {
-  return (isBound(metric, own) ? own.upperBounds?.[metric] : own.figures[metric]?.value) ?? Infinity;
+  return isBound(metric, own) ? Infinity : (own.figures[metric]?.value ?? Infinity);
 }
 
-/** Whether it depends on where two figures lie between their bounds that one exceeds the other by the margin. */
-export function isBlurred(metric: string, { margin }: Study, own: Figures, other: Figures): boolean {
-  const leastOf = ({ figures }: Figures): number => figures[metric]?.value ?? 0;
-  const factor = 1 + margin / 100;
-  const mayExceed = (a: Figures, b: Figures): boolean =>
-    mostOf(metric, a) > factor * leastOf(b) && leastOf(a) <= factor * mostOf(metric, b);
-  return mayExceed(own, other) || mayExceed(other, own);
-}
-
-/** The figure as something that should be small; Infinity without data. No configuration gains by what it has not seen. */
-export function cost(metric: string, { figures, upperBounds }: Figures): number {
-  const mean = upperBounds?.[metric] ?? figures[metric]?.value;
+/** The figure as something that should be small; Infinity without data. */
+export function cost(metric: string, { figures }: Figures): number {
+  const mean = figures[metric]?.value;
   if (mean === undefined) return Number.POSITIVE_INFINITY;
   return metricOf(metric).better === "less" ? mean : -mean;
 }

@@ -37,7 +37,7 @@ export function rate(
   const standings = goal === undefined || isVacuous ? undefined : standingsBy(goal, study, all);
   const best = all.find((_, i) => standings?.[i]?.standing === "best");
   return all.map((each, i) => {
-    const { network, setting, plan, readings, figures, lowerBounds = [], upperBounds, duringFaults } = each;
+    const { network, setting, plan, readings, figures, lowerBounds = [], duringFaults } = each;
     const byLimits = flaw(study, each) ?? (isVacuous ? MEASURED : withinLimits(study, each, all));
     const { keepsLimits } = byLimits;
     const rating = standings?.[i] ?? byLimits;
@@ -61,7 +61,6 @@ export function rate(
       ...(readings[0]?.server && { server: readings[0].server }),
       figures,
       ...(lowerBounds.length > 0 && { lowerBounds }),
-      ...(upperBounds && { upperBounds }),
       ...(duringFaults && { duringFaults }),
       ...rating,
       ...(keepsLimits !== undefined && { keepsLimits }),
@@ -79,12 +78,14 @@ export function rate(
       pareto: axes.length > 0 && front[i] === true && rating.standing !== "bad" && !isVacuous && !incomplete,
       ...(load && { load, curves: curvesOfAll(readings) }),
       readings: readings.map((reading) => {
-        const { seed, samples, validity, summary, stored, capacity, outages, isLate, serverLimit } = reading;
+        const { seed, samples, missing, validity, summary, stored, capacity, outages, isLate, serverLimit } =
+          reading;
         const report = stored && isShown(reading) && { report: stored.report };
         return {
           ...report,
           seed,
           samples,
+          ...(missing && { missing }),
           validity,
           summary,
           ...(capacity && { capacity }),

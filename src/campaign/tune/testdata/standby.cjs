@@ -20,7 +20,7 @@ async function standby() {
   } catch {
     missedAt ??= askedAt;
     if (!(Date.now() - heardAt >= Number(takeoverMs))) return null;
-    outage = [missedAt, heardAt].map((since) => (Date.now() - since) / 1000);
+    outage ??= [missedAt, heardAt].map((since) => (Date.now() - since) / 1000);
     return { outage };
   }
 }

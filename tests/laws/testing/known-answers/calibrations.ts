@@ -23,9 +23,7 @@ export interface Experiment<Metric extends string = string> {
   readonly least: Pick<Load, "duration" | "rate">;
   /** The clients that a load needs so that they are not its bottleneck; 12 by default. */
   clients?(load: Load): number;
-  /** Whether the load may need more clients than a study ever uses. The study must then say that its figures are rough. */
-  mayLackClients?(load: Load): boolean;
-  /** Whether the load queues for about as long as its timeout. The study may then give only a lower bound of a capacity. */
+  /** Whether the load queues for about as long as its timeout. Its throughput is then below the capacity. */
   mayOverload?(load: Load): boolean;
   /** Replaces the load's rate: the study raises an "open" rate itself, and 0 is as fast as possible. */
   readonly rate?: "open" | 0;
@@ -50,6 +48,8 @@ function calibration<const Metric extends string>(
   return { name, metrics, draw };
 }
 
+const PROBE_INTERVAL = 0.1;
+
 function connections(dice: Dice): Required<Pick<Program, "latencyMs" | "connectMs">> {
   return { latencyMs: dice.oneOf([5, 20, 40]), connectMs: dice.oneOf([0, 30, 100]) };
 }
@@ -65,11 +65,11 @@ function perHour(everyMs: number | undefined, seconds: number): Truth {
 }
 
 interface Deaths extends Omit<Experiment, "truths"> {
-  /** The programmed outages, their mean and their median, in seconds. */
+  /** The programmed outages, their mean over all faults, and their median, in seconds. */
   readonly lengths: readonly number[];
   readonly mean: number;
   readonly median: number;
-  resolution(load: Load): number;
+  readonly resolution: number;
 }
 
 /** Leaders die, and so do followers, which interrupts nothing. */
@@ -100,15 +100,11 @@ function deaths(dice: Dice): Deaths {
     outages: isListedBackwards ? outages.toReversed() : outages,
     // The planned load may end during the last outage.
     least: { duration: dice.oneIn(2) ? end : (faultSchedule.at(-1)?.at ?? 0) + 0.5, rate: 20 },
-    // A client whose request was dropped waits for its timeout, and cannot see the outage end.
-    clients: ({ rate, timeout }) => (program.withoutLeader === "drops" ? 6 + 2 * rate * timeout : 12),
-    mayLackClients: ({ rate, timeout, concurrency }) =>
-      program.withoutLeader === "drops" && concurrency === undefined && rate * timeout > 200,
     lengths,
-    mean: sumOf(lengths) / lengths.length,
+    mean: sumOf(lengths) / outages.length,
     median,
-    // The first request after an outage may go to the dead node, and the second may need a new connection.
-    resolution: ({ rate }) => 2 / rate + (program.latencyMs + program.connectMs) / 1_000,
+    // The probe that ends an outage may need a new connection.
+    resolution: PROBE_INTERVAL + (program.latencyMs + program.connectMs) / 1_000,
   };
 }
 
@@ -166,10 +162,10 @@ export const calibrations: readonly Calibration[] = [
     return {
       ...experiment,
       limit: { metric: "outage", value: longest * (isKept ? 1.3 : 0.9), isKept },
-      truths: (load) => ({
-        outage: [mean, resolution(load)],
-        "longest-outage": [longest, resolution(load)],
-        failover: [median, resolution(load)],
+      truths: () => ({
+        outage: [mean, resolution],
+        "longest-outage": [longest, resolution],
+        failover: [median, resolution],
         "leader-changes": [lengths.length],
       }),
     };
@@ -180,7 +176,7 @@ export const calibrations: readonly Calibration[] = [
     return {
       ...experiment,
       limit: { metric: "mean-outage", value: 1.3 * mean, isKept: true },
-      truths: (load) => ({ "mean-outage": [mean, resolution(load)] }),
+      truths: () => ({ "mean-outage": [mean, resolution] }),
     };
   }),
 
@@ -198,10 +194,7 @@ export const calibrations: readonly Calibration[] = [
       plan: { "workloadOptions.reads": 0, faultSchedule: [{ at: 2, fault: "kill", target, duration: 2 }] },
       least: { duration: 5, rate: 20 },
       clients: ({ rate }) => 3 * rate,
-      truths: ({ rate }) => {
-        const truth = [length, length && 3 / rate] as const;
-        return { outage: truth, "longest-outage": truth };
-      },
+      truths: () => ({ outage: [length, PROBE_INTERVAL], "longest-outage": [length, PROBE_INTERVAL] }),
     };
   }),
 
@@ -212,7 +205,7 @@ export const calibrations: readonly Calibration[] = [
       program,
       plan: { faultSchedule: [{ at: 0.5, fault: "kill", target: "leader", duration: length + 0.5 }] },
       least: { duration: 2, rate: 20 },
-      truths: ({ rate }) => ({ outage: [length / 2, 2 / rate], "longest-outage": [length, 2 / rate] }),
+      truths: () => ({ outage: [length / 2, PROBE_INTERVAL], "longest-outage": [length, PROBE_INTERVAL] }),
     };
   }),
 
@@ -223,15 +216,18 @@ export const calibrations: readonly Calibration[] = [
       hasOwnClient: dice.oneIn(2),
       plan: { faultSchedule: [{ at: 0.5, fault: "kill", target: "follower", duration: 1 }] },
       least: { duration: 2, rate: 20 },
-      truths: ({ rate }) => ({ recovery: [restartMs / 1_000, 3 / rate], "longest-outage": [0] }),
+      truths: () => ({
+        recovery: [restartMs / 1_000, PROBE_INTERVAL],
+        "longest-outage": [0, PROBE_INTERVAL],
+      }),
     };
   }),
 
   calibration("a slow restart under sessions", ["recovery"], (dice) => {
     const restartMs = dice.oneOf([0, 1_000, 2_500]);
     const program = { ...connections(dice), restartMs };
-    // A probe may have to connect again, and the probes come every 50 ms.
-    const resolution = 0.05 + (program.connectMs + program.latencyMs) / 1_000;
+    // A probe may have to connect again.
+    const resolution = PROBE_INTERVAL + (program.connectMs + program.latencyMs) / 1_000;
     return {
       program,
       plan: {
