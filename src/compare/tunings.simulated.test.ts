@@ -60,10 +60,10 @@ it.each<[string, Tuning, Tuning, "worse" | "better" | "not worse" | "unknown"]>(
     "worse",
   ],
   [
-    "a slower goal than in release 0.8",
+    "a slower goal than in release 0.8, which measured in another way",
     { ...tuning({ latency: 1 }, { goal: "latency" }), methods: undefined },
     tuning({ latency: 1.3 }, { goal: "latency" }),
-    "worse",
+    "unknown",
   ],
   [
     "a slower goal by another method",

@@ -6,6 +6,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { faultSpans, fields } from "../../core/history/fault-spans.ts";
@@ -205,7 +206,8 @@ async function breachOf(
       JSON.stringify([changed.result.remarks, changed.result.scope]).includes(path)
     )
       return undefined;
-    if (path in CONDITIONAL) return valueIn(plan) === value ? undefined : "the run's plan lacks it";
+    if (path in CONDITIONAL)
+      return isDeepStrictEqual(valueIn(plan), value) ? undefined : "the run's plan lacks it";
   }
   return values.length === 0 ? "add a value to SAMPLES" : "it is ignored in silence";
 }
