@@ -28,6 +28,7 @@ const srcFloors = [
   ["scenarios"],
   ["checkout", "findings"],
   ["run"],
+  ["decide"],
   ["metrics", "project", "search", "tasks"],
   ["store"],
   ["settings"],
