@@ -42,6 +42,11 @@ export function histogramsOf(runs: readonly Observed[]): Histogram[] | undefined
   return all.length === runs.length ? all : undefined;
 }
 
+/** Whether some run has only a lower bound. A histogram of requests has none, since it counts the unserved ones as infinite. */
+export function hasLowerBound(metric: Metric, runs: readonly Observed[], hasHistograms: boolean): boolean {
+  return !(hasHistograms && metric.ofRequests) && runs.some(({ isUnfinished }) => isUnfinished);
+}
+
 /** The mean of the runs, their maximum, or the percentile of all their times. Undefined if no run has the metric. */
 export function estimate(name: string, measured: readonly Measurement[]): Estimate | undefined {
   const metric = metricOf(name);
@@ -51,18 +56,17 @@ export function estimate(name: string, measured: readonly Measurement[]): Estima
   const most = values.reduce((a, b) => Math.max(a, b));
   const unfinished = { value: most, low: 0, high: Infinity, runs: runs.length, isUnfinished: true } as const;
   const histograms = histogramsOf(runs);
-  if (histograms !== undefined) {
-    const interval = percentileOf(histograms, rankIn(metric) as number);
-    return interval.value < Infinity ? { ...interval, runs: runs.length } : unfinished;
-  }
-  const interval = metric.isMaximum
-    ? { value: most, low: most, high: Infinity }
-    : possible(name, {
-        value: sumOf(values) / runs.length,
-        low: lowerBound(values),
-        high: upperBound(values),
-      });
-  return runs.some(({ isUnfinished }) => isUnfinished)
+  const interval = histograms
+    ? percentileOf(histograms, rankIn(metric) as number)
+    : metric.isMaximum
+      ? { value: most, low: most, high: Infinity }
+      : possible(name, {
+          value: sumOf(values) / runs.length,
+          low: lowerBound(values),
+          high: upperBound(values),
+        });
+  if (interval.value === Infinity) return unfinished;
+  return hasLowerBound(metric, runs, histograms !== undefined)
     ? { ...unfinished, value: interval.value, low: interval.low }
     : { ...interval, runs: runs.length };
 }

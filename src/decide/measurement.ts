@@ -44,10 +44,8 @@ export function measure(
 }
 
 function histogramOf(run: MeasuredRun, metric: Metric, periods?: readonly Period[]): Histogram {
-  if (metric.lagPercentile !== undefined) {
-    const { delays = [], overdue = 0 } = watchDelays(run, periods);
-    return [...(delays as Histogram), ...(overdue > 0 ? [[null, overdue] as const] : [])];
-  }
+  // An event that never came is among the delays, with the time for which it was awaited.
+  if (metric.lagPercentile !== undefined) return (watchDelays(run, periods).delays ?? []) as Histogram;
   const { latencies } = run.sample(metric.name, periods) as { readonly latencies: Float64Array };
   const bucketOf = (ms: number): number | null => (ms < Infinity ? Number(ms.toPrecision(3)) : null);
   return [...groupBy([...latencies], bucketOf)].map(([ms, { length }]) => [ms, length]);

@@ -13,7 +13,7 @@
 import { sumOf } from "../../core/statistics.ts";
 import type { Metric } from "../metrics/metric.ts";
 import { metricOf } from "../metrics/table.ts";
-import { histogramsOf, type Observed, observedIn } from "./estimate.ts";
+import { hasLowerBound, histogramsOf, type Observed, observedIn } from "./estimate.ts";
 import {
   countIn,
   type Histogram,
@@ -40,6 +40,8 @@ export interface Question<Side extends Arm = Arm> {
   readonly margin?: number | undefined;
   /** The seconds between two probes, if that is not the default. A smaller difference of outages is no slowdown. */
   readonly probeInterval?: number | undefined;
+  /** Set if two arms are compared in a maximum by their worst runs, and not by the mean of their runs. */
+  readonly comparesMaxima?: boolean | undefined;
 }
 
 /**
@@ -77,9 +79,16 @@ export function answer(question: Question, among = 1): Answer {
     ? pairsOfArms(metric, own, other, question, histograms !== undefined)
     : pairsOfLimit(metric, own, against as number, histograms);
   if (pairs === undefined) return open("unfinished");
-  const decision = metric.isMaximum && !other ? decideMaximum(pairs) : decide(pairs, among);
+  // No value is negative, so a mean of at most 0 is a maximum of at most 0.
+  const isMaximum = metric.isMaximum || (against === 0 && !histograms);
+  const decision =
+    isMaximum && !other
+      ? decideMaximum(pairs)
+      : isMaximum && question.comparesMaxima
+        ? decideMaxima(pairs, among)
+        : decide(pairs, among);
   const isUnfinished = (runs: readonly Observed[] = []): boolean =>
-    histograms === undefined && runs.some((run) => run.isUnfinished);
+    hasLowerBound(metric, runs, histograms !== undefined);
   // The true value of an unfinished figure is higher, which is worse unless more is better.
   const [worse, better] = metric.better === "less" ? [own, other] : [other, own];
   if (decision === "broken") return isUnfinished(better) ? open("unfinished") : { decision, seeds };
@@ -150,4 +159,12 @@ function decideMaximum(pairs: readonly Pair[]): Decision {
   if (pairs.some(({ a, b }) => b > a)) return "broken";
   const room = roomFor(pairs.length);
   return pairs.length >= FEWEST_SEEDS && pairs.every(({ a, b }) => room * b <= a) ? "held" : "open";
+}
+
+/** The other arm's worst run sets the limit. That run may have been lucky, so only a significant share of runs breaks it. */
+function decideMaxima(pairs: readonly Pair[], among: number): Decision {
+  const limit = Math.max(...pairs.map(({ a }) => a));
+  if (decideMaximum(pairs.map(({ b }) => ({ a: limit, b }))) === "held") return "held";
+  const beyond = pairs.map(({ b }) => ({ a: 0, b: Number(b > limit) }));
+  return decide(beyond, among) === "broken" ? "broken" : "open";
 }

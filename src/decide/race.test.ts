@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { estimate } from "./estimate.ts";
+import { measure } from "./measurement.ts";
 import { answer } from "./question.ts";
 import { race } from "./race.ts";
 import { studentQuantile } from "./student.ts";
@@ -37,6 +38,7 @@ describe("a limit", () => {
     ["longest-outage", [0.1, 2], 1, "broken", undefined],
     ["longest-outage", times(39, 1), 1.1, "open", "too close"],
     ["longest-outage", times(40, 1), 1.1, "held", undefined],
+    ["leases-lost", [0, 0, 0, 0, 1], 0, "broken", undefined],
     ["throughput", times(10, 100), 50, "held", undefined],
     ["throughput", times(10, 100), 150, "broken", undefined],
   ])("on %s, case %#", (metric, values, against, decision, doubt) => {
@@ -48,6 +50,23 @@ describe("a limit", () => {
     const arm = armOf("outage", times(40, 1), { isUnfinished: true });
     expect(answer({ metric: "outage", arm, against: 0.5 }).decision).toBe("broken");
     expect(answer({ metric: "outage", arm, against: 50 }).doubt).toBe("unfinished");
+  });
+
+  it("on a lag counts an event that never came once, and is not kept by it", () => {
+    const delays = [
+      [5, 400],
+      [900, 100],
+    ];
+    const run = {
+      run: { plan: { seed: 0 }, result: { verdicts: [] } },
+      evidence: () => ({ delays, overdue: 100 }),
+      figures: () => ({ figures: { "watch-lag-p99": { value: 900, isUnfinished: true } }, missing: {} }),
+    };
+    const runs = [0, 1, 2, 3].map((seed) => ({ ...measure(run, ["watch-lag-p99"]), seed }));
+    expect(runs[0].histograms["watch-lag"]).toEqual(delays);
+    expect(estimate("watch-lag-p99", runs)).toMatchObject({ value: 900, isUnfinished: true });
+    const ask = (against) => answer({ metric: "watch-lag-p99", arm: { runs }, against });
+    expect([ask(100).decision, ask(5_000).doubt]).toEqual(["broken", "unfinished"]);
   });
 
   it("on a p99 is about the share of slow requests, and needs enough of them", () => {
@@ -77,6 +96,17 @@ describe("a comparison", () => {
   it("is not broken against an unfinished figure", () => {
     const against = armOf("outage", times(10, 1), { isUnfinished: true });
     expect(ask("outage", armOf("outage", times(10, 3)), against).doubt).toBe("unfinished");
+  });
+
+  it.each([
+    [20, "broken"],
+    [1, "open"],
+    [0, "held"],
+  ])("of maxima, with %i of 40 runs far above the other arm's worst, is %s", (count, decision) => {
+    const metric = "longest-outage";
+    const arm = armOf(metric, [...times(count, 2.2), ...times(40 - count, 0.4)]);
+    const against = armOf(metric, times(40, 1.5));
+    expect(answer({ metric, arm, against, margin: 10, comparesMaxima: true }).decision).toBe(decision);
   });
 
   it("sees a slower tail behind the same median", () => {

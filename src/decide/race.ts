@@ -10,6 +10,8 @@ export const LOOKS = [10, 20, 40, 80, 160, 320, 640] as const;
 export interface Race<Side extends Arm> {
   /** It is called again after each round, since a question may be about the arm that is best so far. */
   questions(): readonly Question<Side>[];
+  /** How many questions share the chance of a wrong answer, if `questions` leaves out those that no longer matter. */
+  readonly among?: number | undefined;
   /** Runs each arm until it has so many seeds. Resolves to false if the time has ended, or the race is over otherwise. */
   run(seeds: ReadonlyMap<Side, number>): Promise<boolean>;
 }
@@ -18,7 +20,9 @@ export interface Race<Side extends Arm> {
 export async function race<Side extends Arm>(given: Race<Side>): Promise<Map<Question<Side>, Answer>> {
   for (let goesOn = true; ;) {
     const questions = given.questions();
-    const answers = new Map(questions.map((question) => [question, answer(question, questions.length)]));
+    const answers = new Map(
+      questions.map((question) => [question, answer(question, given.among ?? questions.length)]),
+    );
     const round = nextRound(answers);
     if (!goesOn || round.size === 0) return answers;
     goesOn = await given.run(round);
