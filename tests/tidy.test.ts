@@ -44,7 +44,7 @@ const campaignFloors = [
   ["recheck", "suite", "sweep", "tune", "zoo"],
   ["hunt"],
   ["explore"],
-  ["listed.ts", "measured-load.ts", "observation", "space"],
+  ["listed.ts", "measured-load.ts", "observation", "space", "study-load.ts"],
   ["lifecycle.ts"],
   ["engine.ts", "same-code.ts"],
   ["executor", "output"],

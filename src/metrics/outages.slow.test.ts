@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withStudyLoad } from "../campaign/tune/load/settings.ts";
+import { withStudyLoad } from "../campaign/study-load.ts";
 import { builtins } from "../registry.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { MeasuredRun } from "./measured-run.ts";

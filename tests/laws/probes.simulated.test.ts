@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { request, serve } from "../../cluster/simulator/models/rpc.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { withStudyLoad } from "../../src/campaign/tune/load/settings.ts";
+import { withStudyLoad } from "../../src/campaign/study-load.ts";
 import { MeasuredRun } from "../../src/metrics/measured-run.ts";
 import { metrics } from "../../src/metrics/table.ts";
 import { projectOf } from "../../src/project/config.ts";

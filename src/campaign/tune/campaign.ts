@@ -35,7 +35,7 @@ import { builtinStudies } from "./builtin.ts";
 import { type Conclusion, conclude } from "./conclusion.ts";
 import { idleInStudy } from "./idle.ts";
 import { impossibleIn, Skipped, withoutSkipped } from "./impossible.ts";
-import { withStudyLoad } from "./load/settings.ts";
+import { withStudyLoad } from "../study-load.ts";
 import { withLimitOnLongestOutage } from "./outages.ts";
 import { TUNINGS } from "./output.ts";
 import type { Overrides } from "./overrides.ts";

@@ -3,7 +3,7 @@ import { latencyOf } from "../../../core/timeline/load-requests.ts";
 import { MeasuredRun } from "../../metrics/measured-run.ts";
 import { builtins } from "../../registry.ts";
 import { runInMemory } from "../../run/stored-run.ts";
-import { withStudyLoad } from "./load/settings.ts";
+import { withStudyLoad } from "../study-load.ts";
 import { candidatesOf, parseStudy } from "./study.ts";
 
 it("no request of a healthy cluster is slower than its declared network and disk explain", async () => {

@@ -4,7 +4,7 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { MeasuredRun } from "../../../metrics/measured-run.ts";
 import { builtins } from "../../../registry.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
-import { withStudyLoad } from "../load/settings.ts";
+import { withStudyLoad } from "../../study-load.ts";
 import { measuringGaps } from "./measuring-gaps.ts";
 import { effortToDecide } from "./phrases.ts";
 

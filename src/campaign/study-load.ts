@@ -1,11 +1,11 @@
-/** The load of a study: requests that are due at a steady rate, and enough clients to send them when they are due. */
+/** The load of a measuring run: requests that are due at a steady rate, and enough clients to send them when they are due. */
 
-import { writesJournals } from "../../../../cluster/services/journal.ts";
-import type { PlanInput } from "../../../../core/plan.ts";
-import { parsePlan } from "../../../../systems/plan.ts";
-import { metricOf } from "../../../metrics/table.ts";
-import { type Registry, systemOf, workloadOf } from "../../../registry.ts";
-import { declaresProbes } from "../../../run/assemble.ts";
+import { writesJournals } from "../../cluster/services/journal.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import { metricOf } from "../metrics/table.ts";
+import { type Registry, systemOf, workloadOf } from "../registry.ts";
+import { declaresProbes } from "../run/assemble.ts";
 
 /** Each thread has a connection, and a stock SQL database takes only about 100. */
 const MAX_THREADS = { withDatabase: 50, other: 300 };
