@@ -104,7 +104,6 @@ async function compareSides(
       maxSlowdown: suite.maxSlowdown,
       looksOnce: isFixed,
       sides: SIDES,
-      isSameCode: commits.a === commits.b && !isDirty,
     },
     runner,
     budget,

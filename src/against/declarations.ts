@@ -19,7 +19,7 @@ export function declarationsOf(
   moreRuns: string,
   tests: readonly Test[],
 ): readonly Declaration[] {
-  const all = assessments.flatMap(({ subject, row, remedy, needs = [] }) => {
+  const all = assessments.flatMap(({ subject, row, needs = [] }) => {
     if (subject === undefined) return [];
     if (row?.standing === "worse") return broken(subject, `the working tree is worse in "${row.name}"`);
     const unclear = subject.kind === "test" && tests.find(({ cell }) => cell.id === subject.name)?.doubt;
@@ -29,7 +29,7 @@ export function declarationsOf(
     return notChecked(
       subject,
       row.doubt,
-      remedy ?? (needs.length === 0 && (kind === "test" || kind === "limit") ? STEPS[kind] : moreRuns),
+      needs.length === 0 && (kind === "test" || kind === "limit") ? STEPS[kind] : moreRuns,
     );
   });
   const unmeasured = WATCHED.filter(

@@ -71,10 +71,7 @@ export class Rounds {
       ...round,
       trials: round.trials.filter(({ cell }) => ids.has(cell)),
     }));
-    return compareSuites(tally(shared, before), tally(this.#tests, this.done.b, accepted), {
-      ...this.#rules,
-      isInterim: accepted === undefined,
-    });
+    return compareSuites(tally(shared, before), tally(this.#tests, this.done.b, accepted), this.#rules);
   }
 
   /** The tests that the working tree has added or edited, and that show a bug on both sides which nothing tolerates. */
@@ -160,7 +157,7 @@ export class Rounds {
 
   /** Once B is worse, the remaining time goes only to what else may be worse. */
   #look(): { readonly needs: readonly Need[]; readonly isWorse: boolean } {
-    const { sections, needs, isUntouched } = this.compare();
+    const { sections, needs } = this.compare();
     const worse = sections.flatMap(({ title, differences }) =>
       differences.filter(({ standing }) => standing === "worse").map(({ name }) => ({ title, name })),
     );
@@ -169,10 +166,7 @@ export class Rounds {
     );
     // A few trials may agree by luck, or may all have failed, so that no figure asks for more.
     const isSparse = (test: Test): boolean =>
-      !isUntouched &&
-      isMeasured(test.cell) &&
-      isSimulated(test.cell) &&
-      this.#trialsOf(test).length < FEWEST_TRIALS;
+      isMeasured(test.cell) && isSimulated(test.cell) && this.#trialsOf(test).length < FEWEST_TRIALS;
     const routine = this.#tests
       .filter((test) => isSparse(test) || (test.cell.untilBudget && this.#budget !== undefined))
       .map(({ cell }): Need => ({ test: cell.id, reason: "precision", weight: 1 }));

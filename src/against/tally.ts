@@ -4,6 +4,7 @@ import { isMostlyUnknown } from "../campaign/hunt/evidence.ts";
 import type { CellState, SuiteSummary } from "../campaign/suite/summary.ts";
 import { failuresIn, type Trial } from "../campaign/suite/trial.ts";
 import type { ComparedCell, ComparedSuite } from "../compare/assessment.ts";
+import { measuredIn } from "../compare/measured.ts";
 import { signatureOf } from "../findings/violation.ts";
 import type { Test } from "./tests.ts";
 
@@ -42,15 +43,16 @@ export function tally(
   });
   return {
     summary: {
-      cells: tests.map(({ cell: { id }, onlyIn }) => ({
-        ...cellOf(id, byTest.get(id) ?? [], reported.get(id) ?? []),
-        isFormer: onlyIn === "a",
-      })),
+      cells: tests.map(({ cell: { id } }) => cellOf(id, byTest.get(id) ?? [], reported.get(id) ?? [])),
       findings,
       broken: trials.filter(({ status }) => status === "broken"),
       methods: summaries[0]?.methods ?? {},
     },
     trials,
+    measured: measuredIn(
+      trials,
+      summaries.flatMap(({ cells }) => cells),
+    ),
   };
 }
 

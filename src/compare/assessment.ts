@@ -5,19 +5,21 @@ import type { Suite } from "../campaign/suite/suite.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "../campaign/suite/summary.ts";
 import type { Tested } from "../campaign/suite/tested.ts";
 import type { Trial } from "../campaign/suite/trial.ts";
+import type { Arm } from "../decide/question.ts";
 import type { Difference, Sides } from "./comparison.ts";
 
-export type ComparedTrial = Pick<
-  Trial,
-  "cell" | "seed" | "status" | "isWhole" | "figures" | "lowerBounds" | "failures" | "seen"
->;
+export type ComparedTrial = Pick<Trial, "cell" | "seed" | "failures" | "seen">;
+
+/** The measuring runs of one test on one side. */
+export interface Measured extends Arm {
+  /** In seconds, if the test does not have the default. */
+  readonly probeInterval?: number | undefined;
+}
 
 export interface ComparedCell
   extends Pick<CellSummary, "id" | "state" | "valid" | "invalid" | "unknown" | "impossible"> {
-  readonly tested?: Pick<Tested, "kind" | "place" | "timeout"> &
+  readonly tested?: Pick<Tested, "kind" | "place"> &
     Partial<Pick<Tested, "workload" | "faults" | "checkers">>;
-  /** Set if B's suite has removed this test, or this version of the test, and B has run it only for the comparison. */
-  readonly isFormer?: boolean;
 }
 
 /** One side: a stored night, or all that `suite --against` has run on one commit. */
@@ -26,17 +28,16 @@ export interface ComparedSuite {
     readonly cells: readonly ComparedCell[];
     readonly findings: readonly Pick<SuiteFinding, "signature" | "known" | "trials" | "cells">[];
   };
+  /** They tell how often each bug shows. */
   readonly trials: readonly ComparedTrial[];
+  /** By test. All figures come from here. */
+  readonly measured: ReadonlyMap<string, Measured>;
 }
 
 export interface Rules extends Pick<Suite, "maxSlowdown"> {
   readonly sides?: Sides;
   /** Whether the number of trials was fixed before they ran. */
   readonly looksOnce: boolean;
-  /** Set if both sides are known to have the same code and options, so that equal figures need no further seeds. */
-  readonly isSameCode?: boolean;
-  /** Set if nobody will read the means of the figures, whose intervals take long to compute. */
-  readonly isInterim?: boolean;
 }
 
 /** A test whose further trials would help: to tell whether a bug is new, to end a doubt, to size a slowdown, or to narrow an interval. */
@@ -54,8 +55,6 @@ export interface Assessment {
   readonly subject?: Subject;
   readonly row?: Difference;
   readonly omission?: Omission;
-  /** What ends the doubt of the row, if further runs do not. */
-  readonly remedy?: string;
   readonly needs?: readonly Need[];
 }
 

@@ -4,9 +4,7 @@
  */
 import { groupBy } from "../../core/history/group.ts";
 import { type Interval, likelihood, pValue, sumOf } from "../../core/statistics.ts";
-import { RARE } from "../campaign/suite/limits/decision.ts";
 import { namesSite, signatureOf } from "../findings/violation.ts";
-import { LEVEL } from "../metrics/statistics/paired.ts";
 import { type Assessment, type ComparedSuite, type ComparedTrial, trialsOf } from "./assessment.ts";
 import { namesIn, type Sides } from "./comparison.ts";
 
@@ -20,6 +18,10 @@ interface Rates {
   readonly b: Rate;
 }
 
+/** The level of significance for counts of runs. It is low, since they are tested after each round. */
+export const RARE = 0.005;
+/** A difference of rates that is less likely than this deserves further runs. */
+const SUSPECT = 0.1;
 /** A bug gets more of the time than any figure. */
 const WEIGHT = 20;
 
@@ -63,7 +65,7 @@ function assessed(name: string, a: ComparedSuite, b: ComparedSuite, sides: Sides
   const open =
     isProven || isTolerated
       ? []
-      : parts.filter((part) => (part.a.times === 0 && !isSymptom) || chanceOf(part) < 2 * LEVEL);
+      : parts.filter((part) => (part.a.times === 0 && !isSymptom) || chanceOf(part) < SUSPECT);
   return {
     subject: { kind: "bug", name },
     row: {

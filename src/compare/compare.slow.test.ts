@@ -2,20 +2,19 @@ import { beforeAll, describe, expect, it } from "vitest";
 import type { PlanInput } from "../../core/plan.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { run } from "../../core/runner/run.ts";
-import { median } from "../../core/statistics.ts";
 import { systemTest } from "../../core/testing/thorough.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { renderPage } from "../campaign/output/page.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "../campaign/suite/summary.ts";
-import type { Trial } from "../campaign/suite/trial.ts";
-import { COMPARED } from "../metrics/table.ts";
+import type { Measurement } from "../decide/measurement.ts";
+import { race } from "../decide/race.ts";
 import { assemble } from "../run/assemble.ts";
-import { type Comparison, comparison, type Difference, scopeOfBoth } from "./comparison.ts";
+import { type Comparison, comparison, type Difference, rowsIn, scopeOfBoth } from "./comparison.ts";
 import { withFindings } from "./findings.ts";
 import { headlineOf } from "./headline.ts";
-import { compareObserved } from "./load.ts";
 import { pageOfComparison, summaryOfComparison } from "./output.ts";
-import { compareRuns } from "./runs.ts";
+import { compareRuns, scopeOfRuns } from "./runs.ts";
+import { questionsOf } from "./suite-figures.ts";
 import { compareSuites } from "./suites.ts";
 
 async function finished(input: PlanInput): Promise<FinishedRun> {
@@ -30,7 +29,8 @@ const named = ({ sections }: Pick<Comparison, "sections">, name: string): Differ
   sections.flatMap(({ differences }) => differences).find((difference) => difference.name === name);
 
 describe("two runs", () => {
-  const compare = (a: FinishedRun, b: FinishedRun) => comparison("runs", "a", "b", compareRuns(a, b));
+  const compare = (a: FinishedRun, b: FinishedRun) =>
+    comparison("runs", "a", "b", compareRuns(a, b), scopeOfRuns(a, b));
   let plain: FinishedRun;
   beforeAll(async () => {
     plain = await finished({ faults: ["partition"], seed: 1 });
@@ -43,23 +43,22 @@ describe("two runs", () => {
     expect(new Set(standings)).toEqual(new Set(["same"]));
   });
 
-  it("show the outage", () => {
-    expect(named(compare(plain, plain), "mean outage during faults, s")).toBeDefined();
-  });
-
-  it.each([
-    [[1.3], [4.1], /^cannot tell: The failover time rises from 1.30 s to 4.10 s, but/],
-    [[1.3], [1.5], /^not worse/],
-    [[4.1], [1.3], /^not worse: B is not worse/],
-    [[1, 1, 2, 5, 9], [1, 2, 5, 9, 9], /^cannot tell/],
-    [[1, 1, 1, 2, 2], [4, 4, 4, 5, 5], /^worse: B is worse: the failover time rises from 1.00 s to 4.00 s.$/],
-  ])("with the failovers %j and %j", (a, b, answer) => {
-    const observed = (blocks: number[]) => ({ blocks, figureOf: median });
-    const differences = [compareObserved(COMPARED[0] as Figure, observed(a), observed(b))];
-    const { label, headline } = summaryOfComparison(
-      comparison("runs", "a", "b", [{ title: "Clients", differences }], scopeOfBoth("run", ["x"], ["x"])),
+  it("show the outage, which one run cannot prove to be worse", async () => {
+    const faultSchedule = [{ at: 1, fault: "kill", duration: 6 }];
+    const plan = {
+      faults: ["kill"],
+      target: "leaders",
+      faultSchedule,
+      duration: 8,
+      rate: 5,
+      probeInterval: 0.5,
+    };
+    const [a, b] = await Promise.all(
+      [5, 25].map((electionTicks) => finished({ ...plan, raftkv: { electionTicks } })),
     );
-    expect(`${label}: ${headline}`).toMatch(answer);
+    const outage = named(compare(a, b), "mean outage during faults, s");
+    expect(outage.b.value).toBeGreaterThan(1.5 * outage.a.value);
+    expect([outage.standing, outage.doubt]).toEqual(["same", undefined]);
   });
 
   systemTest("of one plan do not differ by more than chance", async () => {
@@ -83,6 +82,29 @@ describe("two runs", () => {
     expect(partitioned.result?.validity).toBe("invalid");
     expect(named(found, "linearizable")).toMatchObject({ a: "valid", b: "invalid", standing: "worse" });
     expect(named(found, "operations, outcomes and faults")?.b).toContain("write ok under partition");
+  });
+
+  it("are ordered by a violation, with its true count, however well the broken run has served", async () => {
+    // These are the settings of the scenario split-brain.
+    const split = {
+      ...{ nodes: 4, duration: 5.5, rate: 20, concurrency: 24, timeout: 1, seed: 1, failFast: false },
+      ...{
+        faults: ["partition"],
+        target: "halves",
+        faultSchedule: [{ at: 0.3, fault: "partition", duration: 3 }],
+      },
+      workloadOptions: { keys: 1, opsPerKey: 1, read: 0, staleRead: 0, cas: 0 },
+      raftkv: { tickMs: 50, snapshotEvery: 5, catchUpEntries: 0 },
+    };
+    const [broken, fixed] = [await finished({ ...split, bug: "quorum-half" }), await finished(split)];
+    const { anomalies, evidence } = broken.result.verdicts.find(({ checker }) => checker === "durability");
+    const lost = evidence.lostWrites.length;
+    expect(lost).toBeGreaterThan(anomalies.length);
+    const violation = 'the violation "durability: lost write"';
+    expect([headlineOf(compare(fixed, broken)), headlineOf(compare(broken, fixed))]).toEqual([
+      `B is worse: ${violation} is new (${lost} cases).`,
+      `B is better: ${violation} is gone (${lost} cases in A).`,
+    ]);
   });
 });
 
@@ -120,19 +142,16 @@ describe("two suites", () => {
       findings: invalid === 0 ? [] : [finding],
     };
   };
-  const compare = (
-    a: SuiteSummary,
-    b: SuiteSummary,
-    before: readonly Trial[] = [],
-    after: readonly Trial[] = [],
-  ) =>
-    comparison(
-      "suites",
-      "a",
-      "b",
-      compareSuites({ summary: a, trials: before }, { summary: b, trials: after }, { looksOnce: true })
-        .sections,
-    );
+  type Runs = { readonly [test: string]: readonly Measurement[] };
+  const sideOf = (summary: SuiteSummary, runs: Runs = {}) => ({
+    summary,
+    trials: [],
+    measured: new Map(Object.entries(runs).map(([test, own]) => [test, { runs: own }])),
+  });
+  const compare = (a: SuiteSummary, b: SuiteSummary, before?: Runs, after?: Runs, maxSlowdown = {}) => {
+    const { sections, scope } = compareSuites(sideOf(a, before), sideOf(b, after), { maxSlowdown });
+    return comparison("suites", "a", "b", sections, scope);
+  };
 
   it.each([
     ["a first finding", suite(0), suite(9), "worse"],
@@ -179,30 +198,6 @@ describe("two suites", () => {
     expect(JSON.stringify(sections)).toContain("npx faultline report b");
   });
 
-  it.each([
-    [2, /not measurable.*over the timeout.*over the timeout/],
-    [3, /2000.0 ms.*2000.0 ms.*"0%"/],
-  ])("show a p99 of 2 s under a timeout of %s s", (timeout, shown) => {
-    const side = (latency: number) => ({
-      summary: {
-        ...suite(0),
-        cells: [
-          { ...cell("one", "valid", 12, 0), tested: { kind: "plan" as const, place: "simulated", timeout } },
-        ],
-      },
-      trials: Array.from({ length: 12 }, (_, seed) => ({
-        cell: "one",
-        seed,
-        status: "valid" as const,
-        figures: { latency, "latency-p99": 2_000 },
-      })),
-    });
-    const { sections, scope } = compareSuites(side(10), side(10.1), { looksOnce: true });
-    expect(JSON.stringify(summaryOfComparison(comparison("suites", "a", "b", sections, scope)))).toMatch(
-      shown,
-    );
-  });
-
   it("name a bug that has become rarer beside what is worse, and what was checked", async () => {
     const { sections } = compare(suite(30), suite(0));
     const slower = {
@@ -218,9 +213,9 @@ describe("two suites", () => {
   it("name a fault that only one side has had", () => {
     const side = (...faults: string[]) => {
       const tested = { kind: "plan" as const, place: "simulated", faults };
-      return { summary: { ...suite(0), cells: [{ ...cell("one", "valid", 12, 0), tested }] }, trials: [] };
+      return sideOf({ ...suite(0), cells: [{ ...cell("one", "valid", 12, 0), tested }] });
     };
-    expect(compareSuites(side("clock", "partition"), side("clock"), { looksOnce: true }).remarks).toEqual([
+    expect(compareSuites(side("clock", "partition"), side("clock"), {}).remarks).toEqual([
       'In the test "one", only the runs of A have had the fault partition.',
     ]);
   });
@@ -231,124 +226,75 @@ describe("two suites", () => {
     expect(named(compare(suite(0), suite(30)), "set: lost")?.b).toMatchObject({ value: 30 });
   });
 
-  describe("by the trials that both ran", () => {
-    /** Latencies of two cells, each trial with network conditions of its own that both suites had. */
-    const trials = (slower: { readonly [cell: string]: number }, seeds = 12): readonly Trial[] =>
-      ["one", "two"].flatMap((where) =>
-        Array.from({ length: seeds }, (_, seed): Trial => {
-          const latency = (1 + ((seed * 7) % 5)) * (slower[where] ?? 1) * (1 + (seed % 3) / 100);
-          const figures = { latency, unserved: 3 };
-          return { ...empty, cell: where, seed, figures };
-        }),
+  describe("by their measuring runs", () => {
+    /** Each seed has network conditions of its own, which both suites had. */
+    const runs = (factor = 1, seeds = 12, first = 0): Measurement[] =>
+      Array.from({ length: seeds }, (_, i) => ({
+        seed: first + i,
+        figures: { latency: { value: (1 + ((i * 7) % 5)) * factor * (1 + (i % 3) / 100) } },
+      }));
+    const of = (before: Runs, after: Runs, maxSlowdown?: object) =>
+      compare(suite(0), suite(0), before, after, maxSlowdown);
+    const answerOf = (before: Measurement[], after: Measurement[], maxSlowdown?: object): string => {
+      const { label, headline, facts } = summaryOfComparison(
+        of({ one: before }, { one: after }, maxSlowdown),
       );
-    const empty = {
-      status: "valid",
-      summary: "",
-      operations: 1,
-      seconds: 1,
-      faults: [],
-      elapsed: 1,
-    } as const;
-    const of = (before: readonly Trial[], after: readonly Trial[]) =>
-      compare(suite(0), suite(0), before, after).sections.flatMap(({ differences }) =>
-        differences.map(({ name, standing }) => `${standing}: ${name}`),
-      );
+      return `${label}: ${headline} ${JSON.stringify(facts)}`;
+    };
 
-    it("tell what is slower, although trials differ by more than that, and where", () => {
-      const [before, after] = [trials({}), trials({ one: 1.3 })];
-      const [fine, slow] = ["same: operations without success, %", "median latency, ms"];
-      expect(of(before, after)).toEqual([fine, `worse: ${slow}`, `worse: ${slow}: one`]);
-      expect(of(after, before)).toEqual([fine, `better: ${slow}`, `better: ${slow}: one`]);
-      expect(of(before, trials({ one: 1.3, two: 1.2 }))).toContain(`worse: ${slow}`);
-      expect(of(before, before)).toEqual([fine, `same: ${slow}`]);
+    it("tell what is slower, although seeds differ by more than that, and where", () => {
+      const [before, after] = [1, 1.3].map((factor) => ({ one: runs(factor), two: runs() }));
+      const standings = (compared: Comparison) => rowsIn(compared).map(({ standing }) => standing);
+      expect(standings(of(before, after))).toEqual(["worse", "same"]);
+      expect(standings(of(after, before))).toEqual(["better", "same"]);
+      expect(headlineOf(of(before, after))).toMatch(/^B is worse: the median latency in "one" rises from/);
     });
 
-    it("cannot tell from a few trials, even if those are the same on both sides", () => {
-      const doubtOf = (after: readonly Trial[]) =>
-        named(compare(suite(0), suite(0), trials({}, 2), after), "median latency, ms")?.doubt;
-      expect(doubtOf(trials({ one: 1.01 }, 2))).toContain("2 seeds cannot show");
-      expect(doubtOf(trials({}, 2))).toContain("2 seeds cannot show");
+    const unfinished = runs().map(({ seed }) => ({
+      seed,
+      figures: { latency: { value: 3, isUnfinished: true } },
+    }));
+    const erratic = runs().map((run, i) => (i ? run : { ...run, figures: { latency: { value: 99 } } }));
+
+    it.each([
+      ["a small change", runs(), runs(1.05), /^not worse.*not ruled out in 1 of 1 figure.*12 seeds can miss/],
+      [
+        "a small change and many seeds",
+        runs(1, 40),
+        runs(1.05, 40),
+        /^not worse(?!.*ruled out).*40 seeds can/,
+      ],
+      ["too few seeds", runs(1, 2), runs(1, 2), /^cannot tell: 2 seeds cannot show/],
+      ["other seeds", runs(), runs(2, 12, 1_000), /^worse/],
+      ["one very slow run", runs(), erratic, /^cannot tell: .*rises from.*12 seeds cannot prove/],
+      ["a figure that has vanished", runs(), [{ seed: 0, figures: {} }], /^cannot tell: No run of B has/],
+      ["a close limit", runs(), runs(), /^cannot tell: .*over 20% worse/, { latency: 20 }],
+      ["a distant limit", runs(), runs(1.3), /^not worse: B is slower, but within/, { latency: 200 }],
+      ["a broken limit", runs(), runs(1.5), /^worse/, { latency: 20 }],
+      ["a limit on an unfinished figure", runs(), unfinished, /^cannot tell: .*unfinished/, { latency: 200 }],
+    ])("with %s", (_, before, after, wanted, maxSlowdown) => {
+      expect(answerOf(before, after, maxSlowdown)).toMatch(wanted);
     });
 
-    it.each([{}, { latency: 20 }])(
-      "need many identical trials or the same code, with the limits %j",
-      (maxSlowdown) => {
-        const hasDoubt = (seeds: number, isSameCode = false): boolean => {
-          const side = { summary: suite(0), trials: trials({}, seeds) };
-          const { assessments } = compareSuites(side, side, { looksOnce: true, maxSlowdown, isSameCode });
-          return assessments.some(({ row, subject }) => subject?.name === "latency" && row?.doubt);
-        };
-        expect([hasDoubt(1), hasDoubt(5), hasDoubt(10), hasDoubt(1, true)]).toEqual([
-          true,
-          true,
-          false,
-          false,
-        ]);
-      },
-    );
-
-    it("say why identical trials are enough", () => {
-      const compared = compare(suite(0), suite(0), trials({}, 10), trials({}, 10));
-      const shown = JSON.stringify(
-        summaryOfComparison({ ...compared, scope: scopeOfBoth("cell", ["one"], ["one"]) }),
-      );
-      expect(shown).toContain("exactly equal with every seed");
-      expect(shown).not.toContain("too few seeds");
-    });
-
-    it("cannot tell if one test is far slower with a few seeds", () => {
-      const compared = compare(suite(0), suite(0), trials({}, 3), trials({ one: 3 }, 3));
-      expect(named(compared, "median latency, ms: one")?.doubt).toContain("+200%");
-    });
-
-    it("decide by the mean outage that they show, however few runs are slow", () => {
-      const side = (stalls: number[]) => ({
-        summary: suite(0),
-        trials: Array.from({ length: 50 }, (_, seed) => ({
-          ...{ ...empty, cell: "one", seed },
-          figures: { outage: stalls.includes(seed) ? 13 : 0.7 },
-        })),
+    it("give the answers that a race of their questions has got", async () => {
+      const [maxSlowdown, factors] = [{ latency: 20 }, { one: 1, two: 2 }];
+      const sides = { a: { one: [], two: [] }, b: { one: [], two: [] } };
+      const answers = await race({
+        questions: () => questionsOf(sideOf(suite(0), sides.a), sideOf(suite(0), sides.b), { maxSlowdown }),
+        async run(seeds) {
+          for (const [{ side, test }, count] of seeds)
+            sides[side][test] = runs(side === "b" ? factors[test] : 1, count);
+          return true;
+        },
       });
-      const rules = { looksOnce: true, maxSlowdown: { outage: 50 } };
-      const compared = compareSuites(side([]), side([6, 11, 48, 49]), rules);
-      const { a, b, change, doubt } = named(compared, "mean outage during faults, s");
-      expect(change.ratio.value).toBeCloseTo(b.value / a.value);
-      expect(doubt).toContain("+141%");
-    });
-
-    it("are not unsettled by the median latency of one run that faults have covered", () => {
-      const after = trials({}, 200).map((trial, i) =>
-        i === 7 ? { ...trial, figures: { latency: 3_000 } } : trial,
-      );
-      expect(
-        named(compare(suite(0), suite(0), trials({}, 200), after), "median latency, ms").doubt,
-      ).toBeUndefined();
-    });
-
-    it("compare nights that had different seeds", () => {
-      const later = trials({ one: 2, two: 2 }).map((trial) => ({ ...trial, seed: 1_000 + trial.seed }));
-      expect(of(trials({}), later)).toContain("worse: median latency, ms");
-    });
-
-    it("show no figure that is impossible", () => {
-      const cellsOf = (...unserved: number[]) => {
-        const all = unserved.map((value, seed) => ({
-          ...empty,
-          cell: "one",
-          seed,
-          figures: { unserved: value, latency: 2 },
-        }));
-        return named(compare(suite(0), suite(0), all, all), "operations without success, %")?.b;
-      };
-      expect(cellsOf(1)).toEqual({ value: 1, low: 0, high: 100 });
-      expect(cellsOf(5, 60, 100)).toEqual({ value: 55, low: 0, high: 100 });
-    });
-
-    it("call nothing slower by a little, or by a few trials, or that only one of them ran", () => {
-      const calm = ["same: operations without success, %", "same: median latency, ms"];
-      expect(of(trials({}), trials({ one: 1.05, two: 1.05 }))).toEqual(calm);
-      expect(of(trials({}, 2), trials({ one: 2, two: 2 }, 2))).toEqual(calm);
-      expect(of(trials({}), [])).toEqual([]);
+      expect([...answers.values()]).toEqual([
+        { decision: "held", seeds: 40 },
+        { decision: "broken", seeds: 10 },
+      ]);
+      expect(rowsIn(of(sides.a, sides.b, maxSlowdown))).toMatchObject([
+        { standing: "same", seeds: 40 },
+        { standing: "worse", seeds: 10 },
+      ]);
     });
   });
 });

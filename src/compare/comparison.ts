@@ -4,13 +4,13 @@ import { ScopeSchema } from "../../core/result/schemas.ts";
 import type { Scope } from "../../core/scope.ts";
 import { Interval } from "../../core/statistics.ts";
 import { capital } from "../../reports/html/format.ts";
-import { rounded } from "../metrics/words.ts";
+import { fixed } from "../metrics/words.ts";
 
 /** How the second compares with the first. "worse" and "better" are statistically significant; "other" is neither. */
 const Standing = z.enum(["same", "better", "worse", "other"]);
 export type Standing = z.infer<typeof Standing>;
 
-/** A figure has the bounds between which it lies in 95 of 100 such measurements. */
+/** A figure has its confidence interval. */
 const Value = z.union([z.string(), z.number(), Interval]);
 export type Value = z.infer<typeof Value>;
 
@@ -32,25 +32,23 @@ const Difference = z
       .array(z.object({ id: z.string(), headline: z.string() }).readonly())
       .readonly()
       .exactOptional(),
-    /** For a latency: the share of each side's runs in which it has reached the clients' timeout. */
-    timedOut: z.object({ a: z.number(), b: z.number() }).readonly().exactOptional(),
-    /** The sides whose value is only a lower bound, each with the most that it can be, if there is an end. */
+    /** The sides whose true value is at least the shown one. */
     bounds: z.object({ a: Bound.exactOptional(), b: Bound.exactOptional() }).readonly().exactOptional(),
-    /** For a tuning's goal or a suite's figure: B divided by A, the confidence of that interval, and the margin in percent. */
-    change: z
-      .object({ ratio: Interval, confidence: z.number(), margin: z.number() })
-      .readonly()
-      .exactOptional(),
-    /** For a suite's figure: with how many seeds both sides have measured it. */
+    /** For a figure of a suite or a study: on how many seeds its standing rests. */
     seeds: z.number().exactOptional(),
-    /** For a figure of a whole suite without a limit: the least rise that the seeds rule out, such as "12%" or "0.01 s". */
-    ruledOut: z.string().exactOptional(),
-    /** Set if every seed has given both sides exactly the same figures, which needs no statistics. */
-    isIdentical: z.boolean().exactOptional(),
+    /** Set if those seeds neither prove nor rule out that B is worse. */
+    isOpen: z.boolean().exactOptional(),
+    /** Set for a goal, and for a figure that `maxSlowdown` limits. */
+    isAsked: z.boolean().exactOptional(),
     /** The limit of a tuning by which both sides were checked. */
     limit: z.number().exactOptional(),
     /** Why it could not be decided whether B is worse, although it may be. */
     doubt: z.string().exactOptional(),
+    /** Only stored comparisons have these fields, which nothing shows. */
+    change: z.unknown().exactOptional(),
+    ruledOut: z.unknown().exactOptional(),
+    isIdentical: z.unknown().exactOptional(),
+    timedOut: z.unknown().exactOptional(),
   })
   .readonly();
 export type Difference = z.infer<typeof Difference>;
@@ -110,21 +108,25 @@ export function doubtsIn({ kind, sections, doubt: general }: Comparison): readon
   return [general ?? [], ofRows].flat().map((doubt) => `${capital(doubt).replace(/\.$/, "")}.`);
 }
 
-/** A ratio as a change, such as "+31%". */
-export function percentOf(ratio: number): string {
-  if (!Number.isFinite(ratio)) return "any";
-  const percent = Math.round(100 * (ratio - 1));
-  return `${percent > 0 ? "+" : ""}${percent}%`;
+type Values = Pick<Difference, "a" | "b" | "bounds">;
+
+function numberOf(value: Value): number {
+  return typeof value === "object" ? value.value : Number(value);
+}
+
+/** Such as "1.30 s", or "at least 1.30 s". */
+export function amountOf(row: Values, side: "a" | "b", unit = ""): string {
+  return `${row.bounds?.[side] ? "at least " : ""}${fixed(numberOf(row[side]), unit)}`;
+}
+
+/** Such as "rises from 1.30 s to 4.10 s". */
+export function movementOf(row: Values, unit = ""): string {
+  const verb = numberOf(row.b) < numberOf(row.a) ? "falls" : "rises";
+  return `${verb} from ${amountOf(row, "a", unit)} to ${amountOf(row, "b", unit)}`;
 }
 
 export function rowsIn({ sections }: Comparison): readonly Titled[] {
   return sections.flatMap(({ title, differences }) => differences.map((row) => ({ ...row, title })));
-}
-
-/** The ratio that a reader gets by dividing the printed figures. */
-export function shownRatio({ a, b }: Difference): number {
-  if (typeof a !== "object" || typeof b !== "object") return Number.NaN;
-  return Number(rounded(b.value)) / Number(rounded(a.value));
 }
 
 /** The section of a study's configuration, without the groups of its settings and without the default network. */

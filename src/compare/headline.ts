@@ -1,13 +1,13 @@
 /** The result of a comparison in one sentence. */
-import { capital, listed } from "../../reports/html/format.ts";
+import { capital, counted, listed } from "../../reports/html/format.ts";
 import { COMPARED, findMetric } from "../metrics/table.ts";
-import { fixed, movement, nounOf } from "../metrics/words.ts";
-import { boundOf, hasBound } from "./bounds.ts";
+import { nounOf } from "../metrics/words.ts";
 import {
   type Comparison,
   doubtsIn,
   isUnknown,
   LETTERS,
+  movementOf,
   rowsIn,
   type Sides,
   type Standing,
@@ -15,7 +15,6 @@ import {
   type Titled,
 } from "./comparison.ts";
 import { namesOfFindings } from "./findings.ts";
-import { SUCCEEDED } from "./load.ts";
 import { ANOMALIES, VERDICTS, WHOLE_RUN } from "./runs.ts";
 import { FINDINGS, SCRIPTS, STATES } from "./suites.ts";
 
@@ -40,7 +39,7 @@ function answerOf(compared: Comparison, { a, b }: Sides): string {
     const gain = rarer ? ` But ${clauseOf(rarer)}.` : "";
     return `${capital(b)} is worse: ${inWords(having("worse"), kind)}${gain}`;
   }
-  const slower = having("other").filter(({ seeds }) => seeds);
+  const slower = having("other").filter(({ seeds }) => seeds && kind === "suites");
   if (slower.length > 0)
     return `${capital(b)} is slower, but within the suite's maxSlowdown: ${inWords(slower, kind)}`;
   if (having("better").length > 0) return `${capital(b)} is better: ${inWords(having("better"), kind)}`;
@@ -50,27 +49,26 @@ function answerOf(compared: Comparison, { a, b }: Sides): string {
 
 /** Names the most telling of the rows. The tables have the others. */
 function inWords(rows: readonly Titled[], kind: Comparison["kind"]): string {
-  const hasBug = rows.some(({ title }) => title === FINDINGS || title === ANOMALIES);
-  // A bug speaks for what it fails, and a figure of the whole suite for the same figure of its tests.
-  const own = rows
-    .filter(({ a, b }) => !hasBug || (a !== "invalid" && b !== "invalid"))
-    .filter(({ name, seeds }) => !seeds || rows.every((row) => !name.startsWith(`${row.name}: `)));
-  const row = (own.find(({ isNew }) => isNew) ?? own[0]) as Titled;
+  // A bug speaks for the verdicts and the tests that it fails.
+  const bugs = rows.filter(({ title }) => title === FINDINGS || title === ANOMALIES);
+  const row = (bugs.find(({ isNew }) => isNew) ?? bugs[0] ?? rows[0]) as Titled;
   return kind === "tunings" ? `${clauseOfStudy(row)} (${shortTitle(row.title)}).` : `${clauseOf(row)}.`;
 }
 
 function clauseOf(row: Titled): string {
-  const { title, name, b, standing, isNew, findings } = row;
+  const { title, name, a, b, standing, isNew, findings } = row;
   const isWorse = standing === "worse";
   if (title === FINDINGS) {
     const bug = findings?.length === 1 ? `the finding ${namesOfFindings(findings)}` : `the anomaly "${name}"`;
     return `${bug} is ${isNew ? "new" : isWorse ? "more frequent" : "rarer"}`;
   }
   if (title === SCRIPTS) return `the script of the known bug ${name} now fails`;
-  if (title === ANOMALIES) return `the anomaly "${name}" is ${isWorse ? "new" : "gone"}`;
+  if (title === ANOMALIES) {
+    const cases = `${row.bounds ? "at least " : ""}${counted(Number(isWorse ? b : a), "case")}`;
+    return `the violation "${name}" is ${isWorse ? `new (${cases})` : `gone (${cases} in A)`}`;
+  }
   if (title === STATES) return `the test "${name}" is ${b === "unknown" ? "more often inconclusive" : b}`;
   if (title === VERDICTS) return `the verdict of ${name === WHOLE_RUN ? "the run" : name} is ${b}`;
-  if (name === SUCCEEDED) return `the share of operations that succeeded ${movementOf(row, "%")}`;
   const figure = COMPARED.find((each) => name.startsWith(each.key));
   if (figure === undefined) return `${name} ${movementOf(row)}`;
   const where = name.slice(figure.key.length).replace(/^: (.*)/s, ' in "$1"');
@@ -82,13 +80,4 @@ function clauseOfStudy(row: Titled): string {
   if (metric === undefined) return row.standing === "worse" ? "a guarantee is broken" : "the guarantees hold";
   const limit = row.limit === undefined ? "" : `, with a limit of ${row.limit}`;
   return `the ${nounOf(row.name)} ${movementOf(row, metric.unit)}${limit}`;
-}
-
-function movementOf(row: Titled, unit = ""): string {
-  const [from = 0, to = 0] = [row.a, row.b].map((each) =>
-    typeof each === "object" ? each.value : Number(each),
-  );
-  if (!hasBound(row)) return movement(from, to, unit);
-  const [a, b] = [boundOf(row, "a", unit) ?? fixed(from, unit), boundOf(row, "b", unit) ?? fixed(to, unit)];
-  return `${to < from ? "falls" : "rises"}${a === b ? `, and is ${a} on both sides` : ` from ${a} to ${b}`}`;
 }

@@ -21,7 +21,7 @@ export function nextSteps(compared: Comparison, sides: Sides): Text[] {
         ? `To see ${SUBJECTS[kind]}, open the page of that study.`
         : [`To see ${SUBJECTS[kind]}: `, span("code", `npx faultline report ${quote(b)}`)],
     );
-  if (rows.every(({ seeds }) => seeds))
+  if (kind === "suites" && rows.every(({ seeds }) => seeds))
     steps.push(["If the slowdown is intended, allow it with the suite's ", span("code", "maxSlowdown"), "."]);
   return steps;
 }

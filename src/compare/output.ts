@@ -12,8 +12,7 @@ import {
   type Text,
   toneOf,
 } from "../campaign/output/summary.ts";
-import { missedInWords } from "../metrics/statistics/rare.ts";
-import { hasBound } from "./bounds.ts";
+import { missedInWords } from "../decide/rare.ts";
 import {
   type Comparison,
   doubtsIn,
@@ -28,16 +27,13 @@ import {
 import { withEachFindingOnce } from "./findings.ts";
 import { headlineOf } from "./headline.ts";
 import { nextSteps } from "./next-steps.ts";
-import { ruledOutIn } from "./ruled-out.ts";
 import { withCellsAsTests } from "./suites.ts";
 import { columnOf, intervalsOf, isNotable, resultOf, tablesOf, wordsOf } from "./tables.ts";
 
 const LEGEND =
-  '"Worse" and "better" mark differences that are significant and large enough to matter. "Slower" marks a slowdown within the limit that the suite allows. A loss does not count if it is "within" the margin, "under" the least difference that matters, or "not proven" by the runs. A figure that "differs" has not decided the answer.';
+  '"Worse" and "better" mark differences that are significant and large enough to matter. "Slower" marks a slowdown within the limit that the suite allows. For an "open" figure, the seeds neither prove a loss nor rule one out.';
 const MORE_RUNS =
   "To decide, compare many seeds: settings with faultline tune, or commits with suite --against.";
-const IDENTICAL =
-  'Figures marked "identical" were exactly equal with every seed, so the change has not affected those runs.';
 
 /** How many doubts are spelled out above the tables, including the headline. */
 const MOST_DOUBTS = 3;
@@ -116,18 +112,32 @@ function originOf({ a, b }: Comparison, sides: Sides): string[] {
 function caveatsOf(comparison: Comparison): string[] {
   const doubts = comparison.worse ? [] : doubtsIn(comparison);
   return [
-    ...ruledOutIn(comparison),
+    ...limitsOfPass(comparison),
     ...doubts.slice(1, MOST_DOUBTS),
     ...(comparison.kind === "runs" && doubts.length > 0 ? [MORE_RUNS] : []),
     ...(comparison.remarks ?? []),
-    ...missedIn(comparison),
   ];
 }
 
-/** "Not worse" says nothing about an event that no seed has shown. */
-function missedIn(comparison: Comparison): string[] {
-  const seeds = Math.max(0, ...rowsIn(comparison).map((row) => row.seeds ?? 0));
-  return seeds === 0 || comparison.worse || isUnknown(comparison) ? [] : [`${missedInWords(seeds)}.`];
+/** What the answer "not worse" does not say. */
+function limitsOfPass(comparison: Comparison): string[] {
+  if (comparison.worse || isUnknown(comparison)) return [];
+  const { kind } = comparison;
+  const rows = rowsIn(comparison);
+  if (kind === "runs")
+    return rows.some(({ b }) => typeof b === "object")
+      ? ["Two single runs can show a large slowdown, but they rule out none."]
+      : [];
+  const figures = rows.filter(({ seeds }) => seeds);
+  if (figures.length === 0) return [];
+  const { length: open } = figures.filter(({ isOpen }) => isOpen);
+  const remedy = kind === "suites" ? " To have one ruled out, limit it with maxSlowdown." : "";
+  return [
+    ...(open > 0
+      ? [`A loss is not ruled out in ${open} of ${counted(figures.length, "figure")}.${remedy}`]
+      : []),
+    `${missedInWords(Math.min(...figures.map(({ seeds = 0 }) => seeds)))}.`,
+  ];
 }
 
 function methodOf(comparison: Comparison, sides: Sides): Text[] {
@@ -139,7 +149,6 @@ function methodOf(comparison: Comparison, sides: Sides): Text[] {
       ({ count }) => `The comparison covers ${counted(count, noun)}.`,
     ),
     LEGEND,
-    ...(rows.some((row) => row.isIdentical) ? [IDENTICAL] : []),
     ...doubtsIn(comparison).slice(comparison.worse ? 0 : MOST_DOUBTS),
     ...rows.flatMap((row): Text[] => {
       const lines = intervalsOf(row, sides);
@@ -154,7 +163,7 @@ function nameOf(row: Titled, { kind }: Comparison): string {
 
 function plotOf(row: Titled, comparison: Comparison, sides: Sides): Plot[] {
   const { a, b, limit } = row;
-  if (hasBound(row)) return [];
+  if (row.bounds) return [];
   if (typeof a !== "object" || typeof b !== "object" || !Number.isFinite(a.high + b.high)) return [];
   const { label, unit } = wordsOf(row);
   const rules = limit === undefined ? [] : [{ at: limit, label: "limit" }];
@@ -182,14 +191,12 @@ function plotOf(row: Titled, comparison: Comparison, sides: Sides): Plot[] {
 function csvRows(rows: readonly Titled[], { a, b }: Sides): Field[][] {
   const fields = (value: Value = ""): Field[] =>
     typeof value === "object" ? [value.value, value.low, value.high] : [value, undefined, undefined];
-  const figures = [a, b, "paired ratio"]
-    .map(columnOf)
-    .flatMap((name) => [name, `${name} low`, `${name} high`]);
+  const figures = [a, b].map(columnOf).flatMap((name) => [name, `${name} low`, `${name} high`]);
   return [
     ["Section", "Name", "Unit", "Result", ...figures, "Seeds"],
     ...rows.map((row) => [
       ...[row.title, wordsOf(row).label, wordsOf(row).unit, resultOf(row)?.text],
-      ...[row.a, row.b, row.change?.ratio].flatMap((value) => fields(value)),
+      ...[row.a, row.b].flatMap((value) => fields(value)),
       row.seeds,
     ]),
   ];

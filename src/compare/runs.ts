@@ -1,11 +1,13 @@
 /** Two runs: verdicts, anomalies, how clients fared, what was exercised, and what their plans set. */
 
-import { faultSpans } from "../../core/history/fault-spans.ts";
+import type { Verdict } from "../../core/checker.ts";
+import { faultSpans, fields } from "../../core/history/fault-spans.ts";
+import { DURABILITY } from "../../core/result/failure.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { Scope } from "../../core/scope.ts";
 import { exercised } from "../../reports/pages/coverage.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
-import { compareLoad } from "./load.ts";
+import { compareFiguresOfRuns } from "./run-figures.ts";
 import { differingSettings, SETTINGS } from "./settings.ts";
 
 export const VERDICTS = "Verdicts";
@@ -21,7 +23,7 @@ export function compareRuns(a: FinishedRun, b: FinishedRun): readonly Section[] 
   return [
     { title: VERDICTS, differences: verdicts(a, b) },
     { title: ANOMALIES, differences: anomalies(a, b) },
-    { title: "Clients", differences: hasLoad ? compareLoad(a, b) : [] },
+    { title: "Clients", differences: hasLoad ? compareFiguresOfRuns(a, b) : [] },
     { title: "Exercised by one alone", differences: coverage(a, b) },
     { title: SETTINGS, differences: differingSettings(a.plan, b.plan) },
   ];
@@ -67,19 +69,40 @@ function order(a: State, b: State): Standing {
 
 /**
  * Counts each kind. A higher count of a kind that both runs have is not significant, since one bug shows in many
- * operations.
+ * operations. Lost writes come first, since they are the gravest and the easiest to understand.
  */
 function anomalies(a: FinishedRun, b: FinishedRun): readonly Difference[] {
-  const [before, after] = [a, b].map(({ result }) => {
-    const counts = new Map<string, number>();
-    for (const { checker, anomalies: found } of result?.verdicts ?? [])
-      for (const { name } of found)
-        counts.set(`${checker}: ${name}`, (counts.get(`${checker}: ${name}`) ?? 0) + 1);
-    return counts;
-  }) as [Map<string, number>, Map<string, number>];
-  return namesIn(before.keys(), after.keys()).map((name) => {
-    const [x, y] = [before.get(name) ?? 0, after.get(name) ?? 0];
-    return { name, a: x, b: y, standing: x === 0 ? "worse" : y === 0 ? "better" : "same" };
+  const countsIn = ({ result }: FinishedRun) =>
+    new Map<string, Cases>((result?.verdicts ?? []).flatMap(countsOf));
+  const [before, after] = [countsIn(a), countsIn(b)];
+  const isLoss = (name: string): number => Number(name.startsWith(`${DURABILITY}: `));
+  return namesIn(before.keys(), after.keys())
+    .toSorted((x, y) => isLoss(y) - isLoss(x))
+    .map((name) => {
+      const [x, y] = [before.get(name), after.get(name)];
+      const bounds = { ...(x?.isLeast && { a: {} }), ...(y?.isLeast && { b: {} }) };
+      return {
+        name,
+        a: x?.count ?? 0,
+        b: y?.count ?? 0,
+        standing: x === undefined ? "worse" : y === undefined ? "better" : "same",
+        ...((bounds.a || bounds.b) && { bounds }),
+      };
+    });
+}
+
+interface Cases {
+  readonly count: number;
+  readonly isLeast: boolean;
+}
+
+/** A verdict stores only a few examples of each kind. Unless its evidence has the true count, there may be more. */
+function countsOf({ checker, anomalies: examples, evidence = null }: Verdict) {
+  const counts = fields(fields(evidence).anomalies ?? null);
+  return [...Map.groupBy(examples, ({ name }) => name)].map(([name, { length }]) => {
+    const count = counts[name];
+    const cases = typeof count === "number" ? { count, isLeast: false } : { count: length, isLeast: true };
+    return [`${checker}: ${name}`, cases] as const;
   });
 }
 

@@ -1,6 +1,6 @@
 /** Compares what is stored at two paths: runs, suites or tunings. */
 
-import { existsSync, realpathSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { Scope } from "../../core/scope.ts";
@@ -17,9 +17,10 @@ import { readJson } from "../store/stored-json.ts";
 import type { ComparedSuite, ComparedTrial } from "./assessment.ts";
 import { type Comparison, comparison, type Section } from "./comparison.ts";
 import { withFindings } from "./findings.ts";
+import { type Figured, measuredIn } from "./measured.ts";
 import { compareRuns, scopeOfRuns } from "./runs.ts";
 import { compareSuites, unreachedIn } from "./suites.ts";
-import { compareTunings, parseTuning, remarksOnTunings, scopeOfTunings } from "./tunings.ts";
+import { compareTunings, parseTuning, scopeOfTunings } from "./tunings.ts";
 
 type Of<T, Result> = (a: T, b: T) => Result;
 
@@ -32,18 +33,15 @@ export function compare(a: string, b: string): Comparison {
     read: (path: string) => T,
     sections: Of<T, readonly Section[]>,
     scope: Of<T, Scope>,
-    remarksOn: Of<T, readonly string[]> = () => [],
   ): Comparison => {
     const [first, second] = [read(a), read(b)];
-    const remarks = remarksOn(first, second);
-    const compared = comparison(kind, a, b, sections(first, second), scope(first, second));
-    return { ...compared, ...(remarks.length > 0 && { remarks }) };
+    return comparison(kind, a, b, sections(first, second), scope(first, second));
   };
   switch (kind) {
     case "suites":
       return compareNights(a, b);
     case "tunings":
-      return of(tuningOf, compareTunings, scopeOfTunings, remarksOnTunings);
+      return of(tuningOf, compareTunings, scopeOfTunings);
     case "runs":
       return of((path) => RunDirectory.open(path).readMasked(), compareRuns, scopeOfRuns);
   }
@@ -71,7 +69,6 @@ function compareNights(a: string, b: string): Comparison {
   } = compareSuites(withNamesOf(nights.B, nights.A), nights.B, {
     maxSlowdown: nights.B.suite.maxSlowdown,
     looksOnce: true,
-    isSameCode: realpathSync(a) === realpathSync(b),
   });
   const partial = Object.entries(nights).filter(([, { summary, recorded }]) => recorded < summary.done);
   const remarks = partial.map(
@@ -106,8 +103,15 @@ function nightAt(path: string) {
       `${path}: the suite is unfinished; resume it with npx faultline suite --resume ${quote(path)}`,
     );
   const recorded = directory.finished();
-  const trials = recorded.length > 0 ? recorded : trialsInReadings(directory);
-  return { summary, trials, recorded: recorded.length, suite: directory.suite };
+  const trials: readonly (ComparedTrial & Figured)[] =
+    recorded.length > 0 ? recorded : trialsInReadings(directory);
+  return {
+    summary,
+    trials,
+    measured: measuredIn(trials, summary.cells),
+    recorded: recorded.length,
+    suite: directory.suite,
+  };
 }
 
 type Night = ReturnType<typeof nightAt>;
@@ -124,7 +128,7 @@ function editsBetween(a: Night, b: Night): string[] {
 }
 
 /** A, whose tests have the names that B has given them. */
-function withNamesOf(b: Night, { suite, summary, trials }: Night): ComparedSuite {
+function withNamesOf(b: Night, { suite, summary, trials, measured }: Night): ComparedSuite {
   const matches = unlessThrown(() => counterparts(outlinesOf(b.suite), outlinesOf(suite)));
   const names = new Map([...(matches ?? [])].map(([id, earlier]) => [earlier, id]));
   const nameOf = (id: string): string => names.get(id) ?? (matches?.has(id) ? `${id} (removed)` : id);
@@ -137,11 +141,12 @@ function withNamesOf(b: Night, { suite, summary, trials }: Night): ComparedSuite
       broken: summary.broken.map(renamed),
     },
     trials: trials.map(renamed),
+    measured: new Map([...measured].map(([id, runs]) => [nameOf(id), runs])),
   };
 }
 
 /** The nightly workflow deletes the trials of finished nights, but keeps their readings. */
-function trialsInReadings(directory: SuiteDirectory): readonly ComparedTrial[] {
+function trialsInReadings(directory: SuiteDirectory) {
   return (directory.has(READINGS.file) ? directory.read(READINGS) : []).flatMap((readings) =>
     measurementsIn(readings).map((run) => ({ ...run, cell: readings.id, status: "valid" as const })),
   );

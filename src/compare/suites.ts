@@ -3,9 +3,7 @@
 import type { Scope } from "../../core/scope.ts";
 import { pValue } from "../../core/statistics.ts";
 import { listed } from "../../reports/html/format.ts";
-import { RARE } from "../campaign/suite/limits/decision.ts";
 import type { CellState } from "../campaign/suite/summary.ts";
-import { hasFigures } from "../campaign/suite/trial.ts";
 import {
   type Assessment,
   type ComparedCell,
@@ -14,7 +12,7 @@ import {
   type Rules,
   trialsOf,
 } from "./assessment.ts";
-import { compareBugs } from "./bugs.ts";
+import { compareBugs, RARE } from "./bugs.ts";
 import {
   type Comparison,
   type Difference,
@@ -24,7 +22,7 @@ import {
   scopeOfBoth,
 } from "./comparison.ts";
 import { alone } from "./runs.ts";
-import { compareFigures, isUntouched } from "./slowdowns.ts";
+import { compareFigures } from "./suite-figures.ts";
 
 export const STATES = "Cells whose state differs";
 export const FINDINGS = "Findings, % of the trials of their cells";
@@ -51,8 +49,6 @@ export interface SuitesCompared {
   readonly scope: Scope;
   readonly needs: readonly Need[];
   readonly assessments: readonly Assessment[];
-  /** Whether many simulated trials have run, and each has gone alike on both sides. */
-  readonly isUntouched: boolean;
   readonly remarks: readonly string[];
 }
 
@@ -68,11 +64,8 @@ export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules):
     [CLIENTS]: compareFigures(a, b, rules),
   };
   const all = Object.values(parts).flat();
-  const failing = [a, b].flatMap(({ summary, trials }) =>
-    summary.cells.filter(
-      ({ id, valid, invalid }) =>
-        valid === 0 && invalid > 0 && !trials.some((trial) => trial.cell === id && hasFigures(trial)),
-    ),
+  const failing = [a, b].flatMap(({ summary, measured }) =>
+    summary.cells.filter(({ id, valid, invalid }) => valid === 0 && invalid > 0 && !measured.has(id)),
   );
   const unmeasured = [...new Set(failing.map(({ id }) => id))].map((id) => ({
     what: `the figures of ${id}`,
@@ -95,7 +88,6 @@ export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules):
     },
     assessments: all,
     needs: all.flatMap(({ needs = [] }) => needs),
-    isUntouched: isUntouched(a, b),
     remarks: b.summary.cells.flatMap((cell) => unlikeIn(cell, a, sides)),
   };
 }

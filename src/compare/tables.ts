@@ -4,27 +4,16 @@ import { groupBy } from "../../core/history/group.ts";
 import { capital } from "../../reports/html/format.ts";
 import type { Row, Table } from "../../reports/study/table.ts";
 import { numeric, type Span, span, type Text } from "../campaign/output/summary.ts";
-import { hasWidth } from "../metrics/statistics/paired.ts";
-import { provisoFor } from "../metrics/statistics/rare.ts";
 import { findMetric } from "../metrics/table.ts";
 import { fixed, headingOf, rounded } from "../metrics/words.ts";
-import { boundOf, hasBound, isCutOff, mostOf, timedOutShare } from "./bounds.ts";
-import {
-  type Comparison,
-  percentOf,
-  rowsIn,
-  type Sides,
-  shortTitle,
-  shownRatio,
-  type Titled,
-  type Value,
-} from "./comparison.ts";
+import { amountOf, type Comparison, rowsIn, type Sides, shortTitle, type Titled } from "./comparison.ts";
 import { namesOfFindings } from "./findings.ts";
-import { whyTolerated } from "./ruled-out.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** More settings than these are left to the details. */
 const FEW_SETTINGS = 3;
+/** Of more figures than these, only those that explain the answer are shown at once. */
+const FEW_FIGURES = 12;
 
 export function tablesOf(compared: Comparison, sides: Sides): { open: Table[]; folded: Table[] } {
   const isStudy = compared.kind === "tunings";
@@ -36,8 +25,8 @@ export function tablesOf(compared: Comparison, sides: Sides): { open: Table[]; f
     const tableOf = (some: readonly Titled[]): Table =>
       table(title, some, sides, isStudy && title !== SETTINGS);
     if (title === SETTINGS) (rows.length > FEW_SETTINGS ? folded : open).push(tableOf(rows));
-    else if (isStudy) {
-      const decisive = rows.filter((row) => isNotable(row) || row.change || row.limit !== undefined);
+    else if (isStudy || rows.filter(({ seeds }) => seeds !== undefined).length > FEW_FIGURES) {
+      const decisive = rows.filter((row) => isNotable(row) || row.isAsked || row.limit !== undefined);
       if (decisive.length > 0) open.push({ ...tableOf(decisive), title: "Goals, limits and changes" });
       folded.push(tableOf(rows));
     } else {
@@ -81,14 +70,12 @@ function table(title: string, all: readonly Titled[], sides: Sides, hasTitles: b
           ...(hasTitles ? [shortTitle(each.title)] : []),
           each.limit === undefined ? label : `${label} (limit ${each.limit})`,
           ...(hasResults ? [resultOf(each)] : []),
-          ...(["a", "b"] as const).map(
-            (side) => boundOf(each, side, unit) ?? cellOf((each.labels ?? each)[side], unit),
-          ),
+          cellOf(each, "a", unit),
+          cellOf(each, "b", unit),
           ...(hasChanges ? [changeOf(each)] : []),
           ...(hasSeeds ? [each.seeds] : []),
         ],
         tone: each.standing === "worse" ? "invalid" : each.standing === "better" ? "valid" : undefined,
-        bar: barOf(each),
         details: intervalsOf(each, sides),
       };
     });
@@ -100,80 +87,44 @@ function table(title: string, all: readonly Titled[], sides: Sides, hasTitles: b
     ...(hasFigures ? numeric(...names) : names),
     ...numeric(...(hasChanges ? ["Change"] : [])),
   ];
-  const bars = { after: columns.length - 1, line: 0 };
-  return { name: "rows", title, columns: hasSeeds ? [...columns, ...numeric("Seeds")] : columns, rows, bars };
+  return { name: "rows", title, columns: hasSeeds ? [...columns, ...numeric("Seeds")] : columns, rows };
 }
 
 export function columnOf(side: string): string {
   return capital(side.replace(/^the /, ""));
 }
 
-function cellOf(value: Value, unit: string): Text {
-  if (typeof value !== "object") return `${value}` || "-";
-  return Number.isFinite(value.value) ? { text: fixed(value.value, unit), value: value.value } : "no data";
+function cellOf(row: Titled, side: "a" | "b", unit: string): Text {
+  const value = (row.labels ?? row)[side];
+  if (typeof value !== "object") return `${row.bounds?.[side] ? "at least " : ""}${value}` || "-";
+  return Number.isFinite(value.value) ? { text: amountOf(row, side, unit), value: value.value } : "no data";
 }
 
+/** The change that a reader gets by dividing the printed figures, such as "+31%". */
 function changeOf(row: Titled): Text {
-  if (row.isIdentical) return span("muted", "identical");
-  if (isCutOff(row)) return span("muted", "unknown");
-  if (row.seeds !== undefined && row.change === undefined) return span("muted", "too few seeds");
-  if (hasBound(row)) return rangeOfChange(row);
-  const value = shownRatio(row);
-  if (!Number.isFinite(value)) return undefined;
-  if (resultOf(row) === UNDECIDED) return { text: `perhaps ${percentOf(value)}`, value, look: "muted" };
-  return { text: percentOf(value), value, look: isNotable(row) ? "strong" : "muted" };
-}
-
-/** The least and the greatest change that the bounds allow. */
-function rangeOfChange(row: Titled): Text {
-  const { a, b } = row;
+  const { a, b, bounds } = row;
   if (typeof a !== "object" || typeof b !== "object") return undefined;
-  const ends = [b.value / mostOf(row, "a"), mostOf(row, "b") / a.value];
-  if (!ends.every(Number.isFinite)) return undefined;
-  return span(
-    isNotable(row) ? "strong" : "muted",
-    [...new Set(ends.map((end) => percentOf(end)))].join(" to "),
-  );
+  if (bounds) return span("muted", "unknown");
+  const value = Number(rounded(b.value)) / Number(rounded(a.value));
+  if (!Number.isFinite(value)) return undefined;
+  const percent = Math.round(100 * (value - 1));
+  return { text: `${percent > 0 ? "+" : ""}${percent}%`, value, look: isNotable(row) ? "strong" : "muted" };
 }
 
-function barOf(row: Titled): Row["bar"] {
-  if (row.change === undefined || row.isIdentical || hasBound(row)) return undefined;
-  const {
-    ratio: { low, high },
-    confidence,
-  } = row.change;
-  const label = `Change: ${percentOf(low)} to ${percentOf(high)} (${Math.floor(1_000 * confidence) / 10}% confidence interval${provisoFor(row.seeds ?? 0)})`;
-  return { value: shownRatio(row) - 1, low: low - 1, high: high - 1, label };
-}
-
-/** A line for the change and for each side, as far as they have intervals. */
+/** A line for each side that has an interval. */
 export function intervalsOf(row: Titled, sides: Sides): string[] {
-  const ofSides = (["a", "b"] as const).flatMap((side) => {
+  return (["a", "b"] as const).flatMap((side) => {
     const value = row[side];
-    if (timedOutShare(row, side) > 0)
-      return `${columnOf(sides[side])}: requests timed out, so their true latency is unknown`;
-    if (row.bounds?.[side]) return `${columnOf(sides[side])}: unfinished in some runs`;
-    return typeof value === "object" && hasWidth(value)
-      ? `${columnOf(sides[side])}: ${rounded(value.low)} to ${fixed(value.high, wordsOf(row).unit)} (95% confidence interval${provisoFor(row.seeds ?? 0)})`
-      : [];
+    if (typeof value !== "object" || row.bounds?.[side] || !(value.low < value.high && value.high < Infinity))
+      return [];
+    return `${columnOf(sides[side])}: ${rounded(value.low)} to ${fixed(value.high, wordsOf(row).unit)} (confidence interval)`;
   });
-  return [barOf(row)?.label ?? [], ofSides].flat();
 }
 
-const UNDECIDED = span("unknown", "undecided");
-const STANDINGS = {
-  same: undefined,
-  other: span("muted", "differs"),
-  better: span("valid", "better"),
-  worse: span("invalid", "worse"),
-};
-
-export function resultOf(row: Titled): Span | undefined {
-  const { standing, doubt, isNew, seeds, isIdentical } = row;
-  if (isCutOff(row) && !isNotable(row) && !isIdentical) return span("unknown", "not measurable");
-  if (seeds && standing === "other") return span("unknown", "slower");
-  if (isNew) return span("invalid", "new");
-  const excuse = isNotable(row) ? undefined : whyTolerated(row);
-  if (excuse) return span("muted", excuse);
-  return doubt === undefined || standing === "worse" ? STANDINGS[standing] : UNDECIDED;
+export function resultOf({ standing, doubt, isNew, isOpen, seeds }: Titled): Span | undefined {
+  if (standing === "worse") return span("invalid", isNew ? "new" : "worse");
+  if (doubt !== undefined) return span("unknown", "undecided");
+  if (standing === "better") return span("valid", "better");
+  if (standing === "other") return seeds ? span("unknown", "slower") : span("muted", "differs");
+  return isOpen ? span("muted", "open") : undefined;
 }

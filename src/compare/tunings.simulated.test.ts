@@ -12,7 +12,7 @@ import { tune } from "../campaigns.ts";
 import { type Comparison, comparison } from "./comparison.ts";
 import { pageOfComparison, summaryOfComparison } from "./output.ts";
 import { compare as compareStored } from "./stored.ts";
-import { compareTunings, parseTuning, remarksOnTunings, scopeOfTunings, type Tuning } from "./tunings.ts";
+import { compareTunings, parseTuning, scopeOfTunings, type Tuning } from "./tunings.ts";
 
 /** The factor of each metric that has data. */
 type Truth = { readonly [metric: string]: number };
@@ -141,7 +141,7 @@ it("says first by how much the goal has changed, and draws it", async () => {
   const compared = compare(plain, tuning({ outage: 3 }));
   const page = renderPage(await pageOfComparison(compared), String);
   expect(page).toMatch(
-    /<h1>B is worse: the mean outage rises.*\+200%.*97.5% confidence interval.*<svg.*outage \(s\)/s,
+    /<h1>B is worse: the mean outage rises.*\+200%.*confidence interval.*<svg.*outage \(s\)/s,
   );
 });
 
@@ -191,23 +191,8 @@ it("finds that a stored tuning is slower than another, but not the other way rou
   ]);
 });
 
-it("says which side measured latency in the old way, and takes no change across the two ways for a regression", () => {
-  const anew = (old: Tuning): Tuning => ({ ...old, rated: old.rated.map((each) => ({ ...each, load: {} })) });
-  const [fast, slow] = [measuring(1), measuring(50)];
-  expect(remarksOnTunings(fast, anew(slow))).toEqual([
-    expect.stringMatching(/^A measured latency in the old way/),
-  ]);
-  expect(summaryOfComparison(compare(fast, anew(slow))).verdict).toBe("unknown");
-  expect(remarksOnTunings(anew(fast), anew(slow))).toEqual([]);
-  expect(compare(anew(fast), anew(slow)).worse).toBe(true);
-  expect(remarksOnTunings(plain, plain)).toEqual([]);
-});
-
 it("calls a tuning worse that fails more requests, although its goal is another", () => {
-  const failing = (unserved: number): Tuning => {
-    const stored = tuning({ outage: 1, unserved });
-    return { ...stored, rated: stored.rated.map((each) => ({ ...each, load: {} })) };
-  };
+  const failing = (unserved: number): Tuning => tuning({ outage: 1, unserved });
   expect(compare(failing(0), failing(20)).worse).toBe(true);
   expect(compare(failing(0), failing(0.2)).worse).toBe(false);
 });

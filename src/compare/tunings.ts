@@ -2,23 +2,18 @@
 
 import { groupBy } from "../../core/history/group.ts";
 import type { Scope } from "../../core/scope.ts";
-import type { Interval } from "../../core/statistics.ts";
-import { counted } from "../../reports/html/format.ts";
 import { Conclusion } from "../campaign/tune/conclusion.ts";
 import type { Rated } from "../campaign/tune/rating/rated.ts";
 import { label } from "../campaign/tune/rating/standing.ts";
-import { isTimedOut } from "../campaign/tune/words.ts";
-import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
-import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
-import { type Pairable, paired } from "../metrics/statistics/pairs.ts";
-import { compare, criteriaFor, type Pair, shownRatio } from "../metrics/statistics/ratio.ts";
-import { COMPARED, findMetric, kindOf, possible } from "../metrics/table.ts";
-import { movement, nounOf } from "../metrics/words.ts";
+import { estimate } from "../decide/estimate.ts";
+import { type Arm, answer } from "../decide/question.ts";
+import { COMPARED, findMetric, kindOf, metricOf } from "../metrics/table.ts";
+import { nounOf } from "../metrics/words.ts";
 import { isDeterministic } from "../registry.ts";
 import { declarePlan } from "../store/masks.ts";
 import { parseStored } from "../store/stored-json.ts";
-import { boundsIn, mostOf, timedOutIn } from "./bounds.ts";
-import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
+import { type Difference, namesIn, type Section, scopeOfBoth } from "./comparison.ts";
+import { rowOf, type Shown, shownOf } from "./figure.ts";
 import { differingSettings, SETTINGS } from "./settings.ts";
 
 export type Tuning = Pick<Conclusion, "study" | "rated" | "methods">;
@@ -31,18 +26,14 @@ interface Yardstick {
   readonly limits: ReadonlyMap<string, number>;
   /** The metrics that B tried to measure. */
   readonly asked: readonly string[];
+  /** The metrics by which B can be worse. */
+  readonly decisive: readonly string[];
   readonly margin: number;
-  /** How many goals are compared in all configurations together. */
-  readonly tests: number;
-  readonly looksOnce: boolean;
+  /** How many questions are asked in all configurations together. */
+  readonly among: number;
   /** Whether both releases have measured a metric by the same method. */
   hasOneMethod(metric: string): boolean;
 }
-
-/** A goal that is worse by this factor leaves a doubt, however much its seeds vary. */
-const LARGE = 1.5;
-/** With fewer seeds, the intervals of one of many figures may be apart by luck. */
-const FEWEST_APART = 5;
 
 /** Throws UsageError that begins with `source`. */
 export function parseTuning(value: unknown, source: string): Tuning {
@@ -108,17 +99,22 @@ function yardstickOf(a: Tuning, b: Tuning): Yardstick {
       .filter((name) => study.metrics?.includes(name) ?? true);
   const stated = [b.study.goal ?? [], a.study.goal ?? []].flat();
   const goals = namesIn(stated.length > 0 ? stated : measured(a), []);
+  const limits = new Map(Object.entries({ ...a.study.limits, ...b.study.limits }));
+  const asked = b.study.metrics ?? [];
   const after = named(b);
-  const [x, y] = [a, b].map(({ methods }) => methods);
   const shared = [...named(a).keys()].filter((name) => after.has(name));
+  const decisive = namesIn(
+    [...goals, ...limits.keys(), ...asked],
+    COMPARED.map(({ name }) => name),
+  );
   return {
     goals,
-    limits: new Map(Object.entries({ ...a.study.limits, ...b.study.limits })),
-    asked: b.study.metrics ?? [],
+    limits,
+    asked,
+    decisive,
     margin: b.study.margin,
-    tests: Math.max(2, shared.length * goals.length),
-    looksOnce: !a.study.addsSeeds && !b.study.addsSeeds,
-    hasOneMethod: (metric) => x?.[metric] === y?.[metric],
+    among: shared.length * decisive.length,
+    hasOneMethod: (metric) => a.methods?.[metric] === b.methods?.[metric],
   };
 }
 
@@ -135,45 +131,15 @@ function whyOmitted(a: Rated, b: Rated, { goals, limits }: Yardstick): string | 
   return [...goals, ...limits.keys()].some(isShared) ? undefined : "no goal or limit was measured in both";
 }
 
-function figureOf(rated: Rated | undefined, metric: string): Interval | undefined {
-  const values = rated?.readings.flatMap(({ samples }) => samples[metric]?.value ?? []) ?? [];
-  const figure = rated?.figures[metric] ?? (values.length > 0 ? interval(values) : undefined);
-  return figure && possible(metric, figure);
+function armOf(rated: Rated | undefined): Arm {
+  return { runs: rated?.readings.map(({ seed, samples }) => ({ seed, figures: samples })) ?? [] };
 }
 
-/** The most that a figure can be, if it is only a lower bound. */
-function upperBoundIn(rated: Rated | undefined, metric: string): number | undefined {
-  if (rated === undefined) return undefined;
-  if (metric in rated.figures)
-    return rated.lowerBounds?.includes(metric) ? (rated.upperBounds?.[metric] ?? Infinity) : undefined;
-  return rated.readings.some(({ samples }) => samples[metric]?.isUnfinished) ? Infinity : undefined;
-}
-
-/** A row with bounds keeps its standing only if that holds for every value within them. */
-function withinBounds(whole: Difference, { goals, limits, margin }: Yardstick): Difference {
-  const { change: _, doubt, ...row } = whole;
-  const { name, a, b, bounds, standing } = row;
-  if (bounds === undefined || typeof a !== "object" || typeof b !== "object") return whole;
-  const [mostA, mostB] = [mostOf(row, "a"), mostOf(row, "b")];
-  const isRanked = standing === "worse" || standing === "better";
-  if (isRanked && (b.value > mostA || a.value > mostB)) return row;
-  const isAlike = a.value === b.value && mostA === mostB;
-  const mayRise = findMetric(name)?.better === "less" && mostB > a.value * (1 + margin / 100);
-  const keepsLimit = !goals.includes(name) && mostB <= (limits.get(name) ?? Infinity);
-  const isOpen = standing === "worse" || doubt !== undefined || (mayRise && !isAlike && !keepsLimit);
-  return {
-    ...row,
-    standing: "same",
-    ...(isOpen && { doubt: `the ${nounOf(name)} may be worse in B, but the runs give only bounds for it` }),
-  };
-}
-
-/** A figure that the study has reported is a percentile of all runs together. */
-function timedOutShare(rated: Rated | undefined, metric: string): number {
-  if (rated === undefined || findMetric(metric)?.percentile === undefined) return 0;
-  if (metric in rated.figures) return Number(isTimedOut(metric, rated));
-  const all = rated.readings.flatMap(({ samples }) => samples[metric] ?? []);
-  return all.filter(({ isUnfinished }) => isUnfinished).length / Math.max(1, all.length);
+/** The figure that the study has reported. The runs also have some metrics that it has not asked for. */
+function figureOf(rated: Rated | undefined, metric: string) {
+  const reported = rated?.figures[metric];
+  if (reported === undefined) return findMetric(metric) && estimate(metric, armOf(rated).runs);
+  return { ...reported, ...(rated?.lowerBounds?.includes(metric) && { isUnfinished: true as const }) };
 }
 
 function differences(
@@ -182,38 +148,19 @@ function differences(
   yardstick: Yardstick,
   standing: Difference,
 ): Difference[] {
+  const { decisive } = yardstick;
   const [x = "", y = ""] = [a, b].map((rated) => rated && validityOf(rated));
   // What was measured while a guarantee was broken is no baseline, and no result.
   const isSound = a && b && x !== "invalid" && y !== "invalid";
-  const common = COMPARED.flatMap(({ name }) => (isSound && pairsOf(name, a, b).length > 0 ? name : []));
-  const names = namesIn(Object.keys({ ...a?.figures, ...b?.figures }), common);
-  const isNamed = (name: string): boolean => [...yardstick.asked, ...yardstick.goals].includes(name);
-  const figures = names
-    .filter((name) => kindOf(name) === undefined || isNamed(name))
-    .map((name): Difference => {
-      const [before, after] = [figureOf(a, name), figureOf(b, name)];
-      const pairs = a && b ? pairsOf(name, a, b) : [];
-      const standing = before && after && areApart(before, after, pairs) ? "other" : "same";
-      const metric = findMetric(name);
-      const assessment = isSound && metric ? assessed(metric, a, b, yardstick) : {};
-      const beside = isSound && before && after ? besideGoal(name, [a, b], before, after, yardstick) : {};
-      const decisive = assessment.standing === "worse" ? {} : beside;
-      const cutOff = timedOutIn((side) => timedOutShare(side === "a" ? a : b, name));
-      const row = {
-        name,
-        a: before ?? "",
-        b: after ?? "",
-        standing,
-        ...cutOff,
-        ...boundsIn((side) => upperBoundIn(side === "a" ? a : b, name)),
-        ...assessment,
-        ...decisive,
-      } as const;
-      const isAlike =
-        yardstick.hasOneMethod(name.split(".")[0] ?? name) && (!metric?.ofRequests || areMeasuredAlike(a, b));
-      const proven = withinBounds(row, yardstick);
-      return isAlike ? proven : acrossMethods(proven);
-    });
+  const reported = Object.keys({ ...a?.figures, ...b?.figures }).filter((name) => kindOf(name) === undefined);
+  const figures = namesIn(reported, decisive).flatMap((name): Difference[] => {
+    const shown = shownOf(figureOf(a, name), figureOf(b, name));
+    if (shown.a === "" && shown.b === "") return [];
+    const decides = isSound && decisive.includes(name) && findMetric(name);
+    return [
+      { name, ...(decides ? assessed(name, [a, b], shown, yardstick) : { ...shown, standing: "same" }) },
+    ];
+  });
   return [
     ...(x === "invalid" || y === "invalid" || y === "unknown" ? [guarantees(x, y)] : []),
     standing,
@@ -221,82 +168,40 @@ function differences(
   ];
 }
 
-/** Whatever the goal is, B can be worse by a figure of clients, or by another metric of its study. */
-function besideGoal(
-  name: string,
+function assessed(
+  metric: string,
   [a, b]: readonly [Rated, Rated],
-  before: Interval,
-  after: Interval,
-  { goals, asked, margin: stated, tests, looksOnce }: Yardstick,
-): Assessment {
-  const figure = COMPARED.find((each) => each.name === name.split(".")[0]);
-  const { better = "less", unit, margin: usual = MARGIN, ofRequests, percentile } = findMetric(name) ?? {};
-  if (goals.includes(name) || !(figure || asked.includes(name))) return {};
-  if (ofRequests && name !== "unserved" && !areMeasuredAlike(a, b)) return {};
-  // A search for the capacity measures each side's latency at another load.
-  if (percentile && [...a.readings, ...b.readings].some(({ capacity }) => capacity)) return {};
-  const margin = isDeterministic(b.plan ?? {}) ? stated : Math.max(stated, usual.real);
-  const [low, high] = better === "less" ? [before.value, after.value] : [after.value, before.value];
-  if (high <= low * (1 + margin / 100) || high - low < (figure?.least ?? 0)) return {};
-  const pairs = pairsOf(name, a, b);
-  const isMaximum = findMetric(name)?.isMaximum;
-  const criteria = {
-    better,
-    margin,
-    configurations: 2,
-    tests: tests * COMPARED.length,
-    looksOnce,
-    isMaximum,
-  };
-  const isLarge = figure ? isMuchHigher(figure, low, high) : high > LARGE * low;
-  const isConsistent = pairs.every(([own, other]) => (better === "less" ? own > other : own < other));
-  const isPlain = isLarge && isConsistent && pairs.length >= FEWEST_APART && areApart(before, after, pairs);
-  if (isPlain || compare(pairs, criteria, shownRatio({ percentile }, after, before)).verdict === "worse")
-    return { standing: "worse" };
-  return isLarge ? { doubt: unproven(name, unit, before, after, pairs) } : {};
-}
-
-function unproven(
-  name: string,
-  unit: string | undefined,
-  a: Interval,
-  b: Interval,
-  pairs: readonly Pair[],
-): string {
-  const seeds = counted(pairs.length, "seed");
-  return `the ${nounOf(name)} ${movement(a.value, b.value, unit)}, but ${seeds} cannot prove that B is worse; run both studies with more seeds`;
-}
-
-/** If both plans have `clientFailover`, it is a setting like any other. */
-function areMeasuredAlike(a: Rated | undefined, b: Rated | undefined): boolean {
-  return loadOf(a) === loadOf(b) || [a, b].every((each) => each?.plan?.clientFailover !== undefined);
-}
-
-/** Without faults, it hardly matters whether clients move on to another node. */
-function loadOf(rated: Rated | undefined): "from sending" | "pinned" | "moving on" {
-  if (rated?.load === undefined) return "from sending";
-  return rated.plan?.clientFailover && rated.plan.faults?.length ? "moving on" : "pinned";
-}
-
-/** The new way of measuring alone can change a figure, so such a change says nothing about the system. */
-function acrossMethods(row: Difference): Difference {
-  if (row.standing !== "worse" && row.standing !== "better") return row;
-  const { change: _, ...rest } = row;
-  const doubt = `the ${row.name} differs, but A and B measured it in different ways; run the older study again`;
-  return { ...rest, standing: "other", doubt };
-}
-
-/** A sentence for each stored study whose latencies an earlier release has measured. */
-export function remarksOnTunings(a: Tuning, b: Tuning): readonly string[] {
-  const isOld = ({ load, figures }: Rated): boolean =>
-    load === undefined && Object.keys(figures).some((name) => findMetric(name)?.ofRequests);
-  const sides = Object.entries({ A: a, B: b }).flatMap(([side, { rated }]) =>
-    rated.some(isOld) ? side : [],
+  shown: Shown,
+  { goals, limits, asked, margin: stated, among, hasOneMethod }: Yardstick,
+): Omit<Difference, "name"> {
+  const [against, arm] = [armOf(a), armOf(b)];
+  const [isGoal, limit] = [goals.includes(metric), limits.get(metric)];
+  const margin =
+    isGoal || isDeterministic(b.plan ?? {}) ? stated : Math.max(stated, metricOf(metric).margin.real);
+  const change = rowOf(
+    { metric, arm, against, margin, probeInterval: b.plan?.probeInterval },
+    {
+      among,
+      shown,
+      isRequired: shown.b === "" && (isGoal || limit !== undefined) && asked.includes(metric),
+      ...(isGoal && { tolerance: margin }),
+    },
   );
-  if (sides.length === 0) return [];
-  return [
-    `${sides.join(" and ")} measured latency in the old way: from sending a request, with clients that waited for each response, and without failed requests. That hides stalls, and also affects throughput and unserved. Run ${sides.length > 1 ? "the studies" : "that study"} again to measure what users feel.`,
-  ];
+  const [wasBroken, isBroken] = [against, arm].map(
+    (side) =>
+      limit !== undefined && answer({ metric, arm: side, against: limit }, among).decision === "broken",
+  );
+  const isCrossed = wasBroken !== isBroken && change.seeds !== 0 && change.standing !== "worse";
+  const row = {
+    ...(isCrossed ? ({ ...shown, standing: isBroken ? "worse" : "better" } as const) : change),
+    ...(isGoal && { isAsked: true }),
+    ...(limit !== undefined && { limit }),
+  };
+  if (hasOneMethod(metric.replace(/\..*/s, ""))) return row;
+  // Another way of measuring alone can change a figure, so such a change says nothing about the system.
+  const doubt = `the ${nounOf(metric)} differs, but A and B measured it in different ways; run the older study again`;
+  const differs = row.standing !== "same" || ("doubt" in row && shown.b !== "");
+  return { ...row, standing: "same", isOpen: true, ...(differs && { doubt }) };
 }
 
 function guarantees(a: string, b: string): Difference {
@@ -304,72 +209,4 @@ function guarantees(a: string, b: string): Difference {
   if (a === b || a === "" || b === "") return { ...row, standing: a === b ? "same" : "other" };
   if (b === "unknown") return { ...row, standing: "other", doubt: "no run of B could be checked" };
   return { ...row, standing: b === "invalid" ? "worse" : "better" };
-}
-
-/** The interval of a figure of 0 allows for events that no run has shown. Those cannot explain a change in many seeds. */
-function areApart(a: Interval, b: Interval, pairs: readonly Pair[]): boolean {
-  const changed = pairs.filter(([own, other]) => own !== other).length;
-  const highOf = ({ value, high }: Interval): number => (value === 0 && changed >= fewestPairs(1) ? 0 : high);
-  return highOf(a) < b.low || highOf(b) < a.low;
-}
-
-type Assessment = Partial<Pick<Difference, "standing" | "change" | "doubt" | "limit">>;
-
-function assessed(metric: Metric, a: Rated, b: Rated, yardstick: Yardstick): Assessment {
-  const { name, better } = metric;
-  const [isGoal, limit] = [yardstick.goals.includes(name), yardstick.limits.get(name)];
-  const [before, after] = [figureOf(a, name), figureOf(b, name)];
-  if (after === undefined)
-    return (isGoal || limit !== undefined) && yardstick.asked.includes(name)
-      ? { standing: "other", doubt: `B has no data for ${name}` }
-      : {};
-  if (before === undefined) return {};
-  const byGoal = isGoal ? changeOf(metric, [a, b], before, after, yardstick) : {};
-  if (limit === undefined) return byGoal;
-  const isBeyond = ({ low, high }: Interval): boolean => (better === "less" ? low > limit : high < limit);
-  const isCrossed = isBeyond(before) !== isBeyond(after) && byGoal.standing !== "worse";
-  return { ...byGoal, limit, ...(isCrossed && { standing: isBeyond(after) ? "worse" : "better" }) };
-}
-
-function pairsOf(metric: string, a: Rated, b: Rated): readonly Pair[] {
-  const runsOf = ({ readings }: Rated): Pairable[] =>
-    readings.flatMap(({ seed, samples: { [metric]: own } }) =>
-      own ? { seed, figures: { [metric]: own.value } } : [],
-    );
-  return paired(metric, runsOf(a), runsOf(b)).map((pair) => [pair.b, pair.a]);
-}
-
-/** Pairs show a smaller change than means do, which decide only if their intervals are apart. */
-function changeOf(
-  metric: Metric,
-  [a, b]: readonly [Rated, Rated],
-  before: Interval,
-  after: Interval,
-  { margin, tests, looksOnce }: Yardstick,
-): Assessment {
-  const { name, better, unit } = metric;
-  const pairs = pairsOf(name, a, b);
-  const criteria = {
-    better,
-    margin,
-    configurations: 2,
-    tests,
-    looksOnce,
-    ignoresSmallDifferences: true,
-    ...criteriaFor(metric),
-  };
-  const { verdict, ratio, confidence } = compare(pairs, criteria, shownRatio(metric, after, before));
-  const change = Number.isNaN(ratio.value) ? {} : { change: { ratio, confidence, margin } };
-  if (verdict !== "undecided") return { standing: verdict === "equivalent" ? "same" : verdict, ...change };
-  const [least, most] = [Math.min(before.value, after.value), Math.max(before.value, after.value)];
-  if (most <= least * (1 + margin / 100)) return { standing: "same", ...change };
-  const standing: Standing = (after.value < before.value ? "less" : "more") === better ? "better" : "worse";
-  // The interval of a maximum knows nothing of rare runs, so every seed has to agree with that interval.
-  const isOpposed = criteria.isMaximum && ratio.low <= 1 && ratio.high >= 1;
-  if (areApart(before, after, pairs) && !isOpposed) return { standing, ...change };
-  return {
-    standing: "same",
-    ...change,
-    ...(standing === "worse" && { doubt: unproven(name, unit, before, after, pairs) }),
-  };
 }

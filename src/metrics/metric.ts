@@ -110,14 +110,3 @@ export interface Compared {
   /** Whether it adds up the effects of faults. It then varies much from seed to seed, and grows with the failover time. */
   readonly isOfFaults: boolean;
 }
-
-const LARGE = { factor: 1.5, points: 15 };
-
-/** Whether B cannot be called "not worse" with these values, however thin the evidence is. */
-export function isMuchHigher(
-  { notable, unit }: Compared & Pick<Metric, "unit">,
-  a: number,
-  b: number,
-): boolean {
-  return b - a >= notable && (b > LARGE.factor * a || (unit === "%" && b - a > LARGE.points));
-}

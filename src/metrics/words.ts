@@ -47,8 +47,3 @@ export function rounded(value: number): string {
 export function fixed(value: number, unit: string): string {
   return withUnit(rounded(value), unit).replace(" %", "%");
 }
-
-/** Such as "rises from 1.30 s to 4.10 s". */
-export function movement(a: number, b: number, unit = ""): string {
-  return `${b < a ? "falls" : "rises"} from ${fixed(a, unit)} to ${fixed(b, unit)}`;
-}

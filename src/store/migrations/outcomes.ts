@@ -7,7 +7,14 @@ export function searchFrom1(outcome: Fields): Fields {
 }
 
 export function comparisonFrom1(outcome: Fields): Fields {
-  return within(outcome, { tracked: trackedFrom1, undecided: trackedFrom1 });
+  const sections = (section: Fields): Fields => within(section, { differences: differenceFrom1 });
+  return within(outcome, { tracked: trackedFrom1, undecided: trackedFrom1, sections });
+}
+
+/** A latency that has reached the timeout in some run is a lower bound like any other. */
+function differenceFrom1(row: Fields): Fields {
+  const cutOff = ["a", "b"].flatMap((side) => (row.timedOut?.[side] > 0 ? [[side, {}]] : []));
+  return cutOff.length === 0 ? row : { ...row, bounds: { ...Object.fromEntries(cutOff), ...row.bounds } };
 }
 
 /** What only some releases have said of a finding becomes a part of its caveat. */
