@@ -1,9 +1,9 @@
 /** What was tested: the versions, the commit, the faults, and each check with its result. */
 
-import { faultSpans, fields, tookEffect } from "../../core/history/fault-spans.ts";
+import { type FaultSpan, faultSpans, fields, tookEffect } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { injectionsOf } from "../../core/result.ts";
+import { type FaultSummary, injectionsOf } from "../../core/result.ts";
 import { faultName } from "../explain/fault-effects.ts";
 import { counted } from "../html/format.ts";
 import { type Content, type Html, html, shortened, shown } from "../html/html.ts";
@@ -27,12 +27,11 @@ export function testedSummary(run: FinishedRun, origin: Origin, colourOf: (fault
   const injected = faults.map((summary): Fact => {
     const { fault, starts, unconfirmed } = summary;
     const spans = faultSpans(run.history);
-    const effects = summary.hits > 0 ? counted(summary.hits, "visible effect") : "no effect counted";
     // Many faults count their effects only at the heal.
     const isUncounted =
       summary.hits === 0 && spans.some((span) => span.fault === fault && span.isOpen && tookEffect(span));
     const count = isUncounted && injectionsOf(summary) === 0 ? "started" : `×${injectionsOf(summary)}`;
-    const outcome = `${count}, ${isUncounted ? "still active at the end, with no effect counted yet" : effects}`;
+    const outcome = `${count}, ${isUncounted ? "still active at the end, with no effect counted yet" : effectsOf(summary, spans)}`;
     return [
       html`<span class="swatch" style="background:${colourOf(fault)}"></span>${shortened(faultName(fault, spans), 60)}`,
       starts === 0 ? "never started" : `${outcome}${unconfirmed ? `; ${unconfirmed} unconfirmed` : ""}`,
@@ -42,6 +41,14 @@ export function testedSummary(run: FinishedRun, origin: Origin, colourOf: (fault
   return html`<h2>What was tested</h2>${isOwn ? part("Versions", versionsOf(run, origin), "") : undefined}
 ${part("Checks", checks, "No checker has run.")}
 ${isOwn && run.result ? part("Faults", injected, "None was requested.") : undefined}`;
+}
+
+/** A `disk-slow` with a probability has a hit even if it has spared every sync, so its hits are no count of effects. */
+function effectsOf({ fault, hits }: FaultSummary, spans: readonly FaultSpan[]): string {
+  if (hits === 0) return "no effect counted";
+  const isByChance =
+    fault === "disk-slow" && spans.some((span) => span.fault === fault && "probability" in fields(span.did));
+  return isByChance ? "with a chance of delaying each sync" : counted(hits, "visible effect");
 }
 
 /** Only what the run has recorded. */

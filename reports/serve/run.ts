@@ -1,5 +1,5 @@
 /** The page with the files and actions of one run, and the page of its replay. */
-import type { RunResult } from "../../core/result.ts";
+import { injectionsOf, type RunResult } from "../../core/result.ts";
 import { capital, counted, lasting } from "../html/format.ts";
 import { card, command, folds, heading, type Link, mark, notice } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
@@ -76,9 +76,7 @@ ${options.length > 0 && state !== "unfinished" ? html`<form method="post" action
 }
 
 function checkers({ verdicts, faults, counts }: Extract<RunDetails["result"], object>): Html {
-  const injected = faults.map(
-    (each) => `${each.fault} (started ${counted(each.starts, "time")}, ${counted(each.hits, "effect")})`,
-  );
+  const injected = faults.map((each) => `${each.fault} ×${each.hits > 0 ? injectionsOf(each) : 0}`);
   const table = list({
     name: "checkers",
     columns: ["Checker", "Result", { title: "Checked", isNumeric: true }],
@@ -87,9 +85,12 @@ function checkers({ verdicts, faults, counts }: Extract<RunDetails["result"], ob
     })),
   });
   const extent = `${counted(counts.operations, "operation")} in ${lasting(counts.virtualSeconds * 1e9)}`;
-  return card(html`${table}<p class="muted">${extent}. Faults: ${injected.join(", ") || "none"}.</p>`, {
-    title: "Checkers",
-  });
+  return card(
+    html`${table}<p class="muted">${extent}. Faults that took effect: ${injected.join(", ") || "none"}.</p>`,
+    {
+      title: "Checkers",
+    },
+  );
 }
 
 function fileList({ run: { href }, files }: RunDetails): Html {
