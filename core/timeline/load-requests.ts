@@ -10,6 +10,7 @@ import { endOfLoad, type FinishedRun } from "../result/finished-run.ts";
 import type { RequestRecord } from "../result/requests.ts";
 import type { Arrivals } from "../runner/arrivals.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import { nanosOf } from "./gaps.ts";
 import { hasLostRace, hasResult, isUnasked } from "./requests.ts";
 import { symptomOf } from "./symptoms.ts";
 
@@ -22,8 +23,9 @@ export function requestsIn(
 ): readonly RequestRecord[] {
   const { history, result, requests } = run;
   if (result?.onlyObserves) return [];
-  if (requests !== undefined) return requests;
-  const [from, until] = [result?.phases.load ?? 0, endOfLoad(run) ?? Infinity];
+  const [from, until] = [result?.phases.load ?? 0, endOfLoad(run) ?? result?.phases.end ?? Infinity];
+  // A load that was cut short has no later requests.
+  if (requests !== undefined) return requests.filter(({ due }) => nanosOf(due) < until);
   return workloadOperations(history)
     .filter(({ invokeTime }) => from <= invokeTime && invokeTime < until)
     .filter(({ f }) => !result?.waits?.includes(f))

@@ -1,9 +1,10 @@
 /** The figures of a run: the tiles of its first screen, and the panel "Operations". The counts cover the whole history. */
 
 import { groupBy } from "../../core/history/group.ts";
-import type { History } from "../../core/history/history.ts";
+import type { History, Operation } from "../../core/history/history.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { OutageSummary } from "../../core/result/outage.ts";
+import type { RequestRecord } from "../../core/result/requests.ts";
 import { injectionsOf } from "../../core/result.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { atRank } from "../../core/statistics/rank.ts";
@@ -12,7 +13,7 @@ import { loadPeriods } from "../../core/timeline/periods.ts";
 import type { Scene } from "../explain/scene.ts";
 import { amount, lasting } from "../html/format.ts";
 import { type Tile, tiles } from "../html/frame.ts";
-import { type Html, html, shortened } from "../html/html.ts";
+import { type Content, type Html, html, shortened } from "../html/html.ts";
 import { list } from "../html/list.ts";
 import { type Panel, panel } from "../html/section.ts";
 import { describeUnavoidable, lengthOfOutage, nounOfOutage } from "../longest-outage.ts";
@@ -22,7 +23,7 @@ import { successionsIn } from "../viewer/leaders.ts";
 
 const OUTCOMES = ["ok", "fail", "info"] as const;
 const OF_LATENCIES =
-  "These are the times of the successful operations, from when each was sent. The latency of a study, a night or a comparison also counts the requests that were not served, and the time until a client was free.";
+  "The times are the latencies of the requests under load, as a study, a night and a comparison have them. A request counts from when it was due, and an unserved request is slower than any other.";
 
 /** A history that is not Faultline's own has no record of which faults took effect. */
 export function runTiles(run: FinishedRun, scene: Scene, isOwn: boolean): Html {
@@ -63,13 +64,17 @@ function leaderTile(run: FinishedRun, scene: Scene): Tile | undefined {
   return countTile(changes.length, "change", ` of leader during the load${doubt}`);
 }
 
-/** The figures of the metrics `latency` and `latency-p99`. */
+/** The latency in milliseconds that this share of the requests has kept, as the metrics `latency` and `latency-p99` have it. */
+function percentileOf(latencies: Float64Array, share: number) {
+  const value = atRank(latencies, share);
+  const content =
+    value === Infinity ? "unserved" : value === undefined ? undefined : lasting(value * MILLISECOND);
+  return { value: value === Infinity ? Number.MAX_VALUE : value, content };
+}
+
 function latencyTile(run: FinishedRun): Tile | undefined {
   const latencies = latenciesOf(requestsIn(run));
-  const [median, p99] = [0.5, 0.99].map((share) => {
-    const ms = atRank(latencies, share);
-    return ms === Infinity ? "unserved" : ms === undefined ? undefined : lasting(ms * MILLISECOND);
-  });
+  const [median, p99] = [0.5, 0.99].map((share) => percentileOf(latencies, share).content);
   return median === undefined ? undefined : { value: median, label: `median latency, p99 ${p99}` };
 }
 
@@ -80,25 +85,29 @@ function outageTile(outage: OutageSummary): Tile {
   };
 }
 
-export function operationsPanel({ history }: FinishedRun): Panel | undefined {
+export function operationsPanel(run: FinishedRun): Panel | undefined {
+  const { history } = run;
   if (history.client.length === 0) return undefined;
-  const quantiles = hasTimes(history) ? QUANTILES.map(({ name }) => name) : [];
-  const rows = [...groupBy(history.client, ({ f }) => f)].map(([f, own]) => {
+  const requests = hasTimes(history) ? requestsIn(run) : [];
+  const quantiles = requests.length > 0 ? QUANTILES : [];
+  const rowOf = (name: Content, operations: readonly Operation[], own: readonly RequestRecord[] = []) => {
     const counts = OUTCOMES.map((outcome) =>
-      own.reduce((sum, { type }) => sum + Number(type === outcome), 0),
+      operations.reduce((sum, { type }) => sum + Number(type === outcome), 0),
     );
-    const times = own
-      .flatMap(({ type, invokeTime, completeTime }) => (type === "ok" ? completeTime - invokeTime : []))
-      .sort((a, b) => a - b);
-    const cells = QUANTILES.slice(0, quantiles.length).map(({ share }) => {
-      const value = atRank(times, share);
-      return { value, content: value === undefined ? undefined : lasting(value) };
-    });
-    return { cells: [shortened(f, 80), ...counts, ...cells] };
-  });
+    const latencies = latenciesOf(own);
+    return { cells: [name, ...counts, ...quantiles.map(({ share }) => percentileOf(latencies, share))] };
+  };
+  const byFunction = groupBy(requests, ({ f }) => f);
+  const rows = [...groupBy(history.client, ({ f }) => f)].map(([f, own]) =>
+    rowOf(shortened(f, 80), own, byFunction.get(f)),
+  );
+  if (rows.length > 1) rows.push(rowOf(html`<i>all together</i>`, history.client, requests));
   const columns = [
     "Operation",
-    ...["Succeeded", "Failed", "Unknown", ...quantiles].map((title) => ({ title, isNumeric: true })),
+    ...["Succeeded", "Failed", "Unknown", ...quantiles.map(({ name }) => name)].map((title) => ({
+      title,
+      isNumeric: true,
+    })),
   ];
   return panel("operations", "Operations", [
     list({ name: "operations", columns, rows }),

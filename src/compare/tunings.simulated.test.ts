@@ -1,15 +1,20 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { masker } from "../../core/secrets/declared.ts";
+import { textOf } from "../../reports/html/html.ts";
 import { tiny } from "../campaign/hunt/testing/tiny.ts";
 import { renderPage } from "../campaign/output/page.ts";
 import { conclude } from "../campaign/tune/conclusion.ts";
 import type { Reading } from "../campaign/tune/reading.ts";
 import { parseStudy, type StudyInput } from "../campaign/tune/study.ts";
 import { tune } from "../campaigns.ts";
-import { type Comparison, comparison } from "./comparison.ts";
+import { fixed, measureOf } from "../metrics/words.ts";
+import { serveApp } from "../serve/app.ts";
+import { comparisonPage } from "../serve/comparison.ts";
+import { Replays } from "../serve/replays.ts";
+import { type Comparison, comparison, rowsIn } from "./comparison.ts";
 import { pageOfComparison, summaryOfComparison } from "./output.ts";
 import { compare as compareStored } from "./stored.ts";
 import { compareTunings, parseTuning, scopeOfTunings, type Tuning } from "./tunings.ts";
@@ -141,7 +146,7 @@ it("says first by how much the goal has changed, and draws it", async () => {
   const compared = compare(plain, tuning({ outage: 3 }));
   const page = renderPage(await pageOfComparison(compared), String);
   expect(page).toMatch(
-    /<h1>B is worse: the mean outage rises.*\+200%.*confidence interval.*<svg.*outage \(s\)/s,
+    /<h1>B is worse: the mean outage rises.*\+199%.*confidence interval.*<svg.*outage \(s\)/s,
   );
 });
 
@@ -189,6 +194,72 @@ it("finds that a stored tuning is slower than another, but not the other way rou
     "valid",
     "unknown",
   ]);
+});
+
+it("gives a stored run of a study the study's latency in its report, in serve and in compare", async ({
+  onTestFinished,
+}) => {
+  const store = mkdtempSync(join(tmpdir(), "faultline-compare-"));
+  onTestFinished(() => rmSync(store, { recursive: true }));
+  // Without a leader, requests wait for a client, so their latency is not the time that their operations took.
+  const faultSchedule = [{ at: 1, fault: "pause", duration: 2 }];
+  const base = {
+    workload: "register",
+    nodes: 3,
+    faults: ["pause"],
+    target: "leaders",
+    faultSchedule,
+    duration: 5,
+    concurrency: 3,
+    rate: 30,
+  };
+  const { rated } = await tune(
+    {
+      name: "t",
+      question: "?",
+      networks: ["lan"],
+      base,
+      vary: { "raftkv.electionTicks": [5, 10] },
+      metrics: ["latency", "latency-p99"],
+      seeds: 2,
+    },
+    { store },
+  );
+  const readings = rated.map(({ readings }) => readings.find(({ report }) => report));
+  const [a, b] = readings.map(({ report }) => dirname(resolve(report)));
+  const app = serveApp({
+    store,
+    names: [],
+    replays: new Replays([]),
+    repeat: String,
+    compare: comparisonPage,
+  });
+  const served = async (path: string, more = {}): Promise<string> => {
+    const headers = { host: "localhost", origin: "http://localhost" };
+    return (
+      await app.request(`http://localhost/runs/register/${basename(b)}/${path}`, { ...more, headers })
+    ).text();
+  };
+  const reports = [readFileSync(join(b, "report.html"), "utf8"), await served("report.html")];
+  const page = textOf(
+    await served("compare", { method: "POST", body: new URLSearchParams({ other: basename(a) }) }),
+  );
+  const rows = rowsIn(compareStored(a, b));
+  for (const [metric, name, column] of [
+    ["latency", "median latency, ms", 4],
+    ["latency-p99", "latency of 99 in 100, ms", 6],
+  ]) {
+    const values = readings.map(({ samples }) => samples[metric].value);
+    expect(rows.find((row) => row.name === name)).toMatchObject({
+      a: { value: values[0] },
+      b: { value: values[1] },
+    });
+    expect(page).toContain(values.map((value) => fixed(value, "ms")).join(""));
+    for (const report of reports) {
+      const cells = /all together.*?<\/tr>/s.exec(report)[0].split("</td>");
+      expect(textOf(cells[column])).toBe(measureOf(metric, values[1]));
+    }
+  }
 });
 
 it("calls a tuning worse that fails more requests, although its goal is another", () => {
@@ -241,7 +312,7 @@ it("calls a tie equivalent, as tune does, and keeps the stored words in JSON", (
   const compared = compare(tie, tie);
   expect(
     summaryOfComparison(compared).sections?.flatMap(({ rows = [] }) =>
-      rows.filter((row) => row[1] === "standing").map((row) => row[2]),
+      rows.filter((row) => row[1] === "standing").map((row) => row[3]),
     ),
   ).toEqual(["equivalent", "equivalent"]);
   expect(compared.sections.map(({ differences }) => differences[0]?.a)).toEqual(["best", "as good"]);

@@ -62,9 +62,9 @@ export class MeasuredRun {
     return this.#gaps;
   }
 
-  /** The requests that were due under load. A load that was cut short has no later ones. */
+  /** The requests that were due under load. */
   get requests(): readonly RequestRecord[] {
-    this.#requests ??= requestsIn(this.run).filter(({ due }) => nanosOf(due) < this.until);
+    this.#requests ??= requestsIn(this.run);
     return this.#requests;
   }
 
