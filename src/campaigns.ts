@@ -2,7 +2,6 @@
 
 import type { PlanInput } from "../core/plan.ts";
 import { UsageError } from "../core/usage-error.ts";
-import { commitsHere } from "./against/reference.ts";
 import { type ExploreOutcome, explorations } from "./campaign/explore/campaign.ts";
 import { hunts } from "./campaign/hunt/campaign.ts";
 import type { HuntOutcome } from "./campaign/hunt/conclusion.ts";
@@ -14,7 +13,7 @@ import { afterBuild } from "./campaign/suite/build/fresh-build.ts";
 import { runSuite } from "./campaign/suite/campaign.ts";
 import type { SuiteOutcome } from "./campaign/suite/conclusion.ts";
 import { checkOptionalTests, idleInSuite } from "./campaign/suite/idle.ts";
-import type { Commits } from "./campaign/suite/limits/commits.ts";
+import type { SuiteSession } from "./campaign/suite/session.ts";
 import { type SuiteChoices, suiteOf } from "./campaign/suite/named.ts";
 import { overrideFlags } from "./campaign/suite/overrides.ts";
 import type { Suite, SuiteInput } from "./campaign/suite/suite.ts";
@@ -183,7 +182,7 @@ export async function suite(given: string | SuiteInput, options: SuiteOptions = 
     return chosen;
   };
   return runSuite(
-    { ...session, commits: commitsFor(options), saveReference: options.saveReference },
+    { ...session, checkouts: checkoutsFor(options), saveReference: options.saveReference },
     () => afterBuild(session, fresh),
     options.budget,
     overrides,
@@ -233,13 +232,13 @@ export async function merge(
   paths: readonly string[],
   options: Omit<CampaignOptions, "jobs" | "queue" | "shard" | "resume" | "signal"> = {},
 ): Promise<Merged> {
-  return mergeShards(paths, { ...(await open(options)).session, commits: commitsFor(options) });
+  return mergeShards(paths, { ...(await open(options)).session, checkouts: checkoutsFor(options) });
 }
 
 /** A checkout has only what a config file defines, and loads the usual file if none is named. */
-function commitsFor({ configFile, config, allow = [] }: CampaignOptions): Commits | undefined {
+function checkoutsFor({ configFile, config, allow = [] }: CampaignOptions): SuiteSession["checkouts"] {
   const canLoad = configFile !== undefined || (config ?? findConfig(".")) === undefined;
-  return canLoad ? commitsHere({ allow }) : undefined;
+  return canLoad ? { allow } : undefined;
 }
 
 async function whole<Outcome>(campaign: Promise<Outcome | undefined>): Promise<Outcome> {

@@ -228,6 +228,7 @@ const application = [
   "src/checkout/",
   "src/cli/",
   "src/campaign/executor/",
+  "src/campaign/suite/commits/",
   "src/campaign/suite/limits/",
   "src/campaign/suite/outside-code.ts",
   ...[

@@ -127,7 +127,7 @@ matrices:
     seeds: 10
     untilBudget: true
   # The last two matrices run real nodes in Docker. With a time limit, they run for all of it, beside the simulator.
-  - name: containers # measures many real failovers on one cluster, with faults that outlast a short election
+  - name: containers # causes many real failovers on one cluster, with faults that outlast a short election
     base:
       place: docker
       nodes: 3

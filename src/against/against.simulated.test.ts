@@ -115,7 +115,7 @@ it(
     ]);
     const tests = declarations.flatMap(({ kind, name }) => (kind === "test" ? name : []));
     expect(tests).toEqual(["far", "new name", "added", "far (before the edit)", "removed"]);
-    expect(trials).toEqual({ a: 60, b: 60 });
+    expect(trials).toEqual({ a: 120, b: 120 });
   },
 );
 
@@ -188,7 +188,7 @@ it("passes a harmless change, with a suite that the commit lacks", PATIENT, asyn
   const found = await against("HEAD other.yaml", cwd);
   expect(found, found.err).toMatchObject({
     code: 0,
-    trials: { a: 96, b: 96 },
+    trials: { a: 104, b: 104 },
     remarks: [expect.stringContaining("app/other.yaml")],
   });
 });

@@ -9,6 +9,7 @@ import { type Paths, writeSummary } from "../campaign/output/files.ts";
 import { requireFolderOfBugs } from "../campaign/suite/bugs/other-folders.ts";
 import { notChecked, settle, uncheckedIn } from "../campaign/suite/declarations.ts";
 import { requireMeasurable } from "../campaign/suite/limits/declared.ts";
+import { nameOfTest } from "../campaign/suite/scope.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
 import { Scratch } from "../checkout/scratch.ts";
 import { comparison, isUnknown } from "../compare/comparison.ts";
@@ -25,12 +26,19 @@ import { declarationsOf } from "./declarations.ts";
 import { explainBugs } from "./findings.ts";
 import { compareScripts, retiredSince } from "./known-bugs.ts";
 import { COMPARISONS, type Outcome, SIDES, summaryOfOutcome } from "./outcome.ts";
-import { Rounds } from "./rounds.ts";
-import { CheckoutRunner } from "./runner.ts";
-import { runRound } from "./side.ts";
-import { commitsOf, prepareSides, remarkOnFork, type Subject } from "./sides.ts";
-import type { Round } from "./tally.ts";
-import { isNewInB, matchTests, relocated, remarksOn, type SideName, type Test } from "./tests.ts";
+import { Course } from "./course.ts";
+import { CheckoutRunner } from "../campaign/suite/commits/runner.ts";
+import { runRound } from "../campaign/suite/commits/side.ts";
+import { commitsOf, prepareSides, remarkOnFork, type Subject } from "../campaign/suite/commits/sides.ts";
+import type { Round } from "../campaign/suite/commits/side.ts";
+import {
+  isNewInB,
+  matchTests,
+  relocated,
+  remarksOn,
+  type SideName,
+  type Test,
+} from "../campaign/suite/commits/tests.ts";
 
 export interface Request extends Subject {
   /** In seconds, without the builds. */
@@ -98,18 +106,9 @@ async function compareSides(
     if (test.cell.plan.place === "attached") removed.push(test.cell.id);
     else tests.push(test.onlyIn || isNewInB(test) ? relocated(test, tops, repository.top) : test);
   const runner = new CheckoutRunner(sides, directory, request);
-  const rounds = new Rounds(
-    tests,
-    {
-      maxSlowdown: suite.maxSlowdown,
-      looksOnce: isFixed,
-      sides: SIDES,
-    },
-    runner,
-    budget,
-  );
-  const trialsOf = (side: SideName) => rounds.done[side].flatMap(({ trials }) => trials);
-  const doubt = await rounds.play().catch((error: unknown) => {
+  const course = new Course(tests, { maxSlowdown: suite.maxSlowdown, sides: SIDES, isFixed, budget }, runner);
+  const trialsOf = (side: SideName) => course.done[side].flatMap(({ trials }) => trials);
+  const doubt = await course.play().catch((error: unknown) => {
     if (signal.aborted) return "the comparison was interrupted";
     // What both sides have shown so far is still reported.
     if (error instanceof UsageError && trialsOf("b").some(({ status }) => status !== "broken"))
@@ -141,7 +140,7 @@ async function compareSides(
       return round;
     },
   );
-  const { accepted, tracked, undecided } = await explainBugs(rounds, async (batches, record) => {
+  const { accepted, tracked, undecided } = await explainBugs(course, async (batches, record) => {
     if (doubt || Number(shrinkBudget) === 0) return;
     const flags = shrinkBudget === undefined ? [] : [`--shrink-budget=${shrinkBudget}`];
     const order = { batches, store: join(directory, "found"), flags, origin };
@@ -149,7 +148,7 @@ async function compareSides(
       runRound(await runner.turnTo("b", batches), order, record),
     ).catch((error: unknown) => signal.aborted || warn(`the failures were not shrunk: ${reasonOf(error)}`));
   });
-  const { sections, scope, assessments, remarks } = rounds.compare(accepted);
+  const { sections, scope, assessments, remarks } = course.compare(accepted);
   // A bug whose known script fails would be found a second time.
   const isNew = ({ signature }: TrackedFinding): boolean =>
     scripts.tracked.every((each) => each.signature !== signature);
@@ -160,6 +159,15 @@ async function compareSides(
   const moreRuns = `${isFixed ? "Leave --trials out" : moreTime} to run more seeds.`;
   const declarations = [
     ...declarationsOf(assessments, suite, moreRuns, tests),
+    ...course
+      .unmeasured()
+      .map((name) =>
+        notChecked(
+          { kind: "night", name },
+          `the time ended before ${nameOfTest(name)} was measured`,
+          `${moreTime}.`,
+        ),
+      ),
     ...scripts.declarations,
     ...(doubt ? [notChecked({ kind: "night", name: "incomplete" }, doubt, "Run the comparison again.")] : []),
   ];
@@ -183,7 +191,7 @@ async function compareSides(
   const compared = { ...rows, ...(unexplained && { doubt: unexplained.why }) };
   const shared = compared.worse ? [] : sides.a.copy.sharedWith(sides.b.copy);
   const ofIsolation = compared.worse ? undefined : sides.a.copy.doubtOfIsolation();
-  const failing = rounds.newFailingTests(accepted);
+  const failing = course.newFailingTests(accepted);
   const unreached = doubt ? 0 : unreachedIn(sections);
   return {
     ...compared,

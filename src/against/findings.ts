@@ -5,32 +5,32 @@ import { shows } from "../compare/bugs.ts";
 import { FINDINGS } from "../compare/suites.ts";
 import type { TrackedFinding } from "../findings/finding.ts";
 import type { Outcome } from "./outcome.ts";
-import type { Rounds } from "./rounds.ts";
-import type { Round } from "./tally.ts";
-import type { Batch } from "./tests.ts";
+import type { Course } from "./course.ts";
+import type { Round } from "../campaign/suite/commits/side.ts";
+import type { Batch } from "../campaign/suite/commits/tests.ts";
 
 /**
  * `shrink` runs one failing trial of each bug again on B. Only that tells an accepted finding from another bug, so the
  * result also has the signatures that are `accepted`.
  */
 export async function explainBugs(
-  rounds: Rounds,
+  course: Course,
   shrink: (batches: readonly Batch[], record: (round: Round) => void) => Promise<void>,
 ): Promise<Pick<Outcome, "tracked" | "undecided"> & { accepted: string[] }> {
   const rowsWith = (accepted?: readonly string[]) =>
-    rounds
+    course
       .compare(accepted)
       .sections.flatMap(({ title, differences }) => (title === FINDINGS ? differences : []))
       .filter(({ standing, doubt }) => standing === "worse" || doubt);
   const suspects = rowsWith();
   const examples = suspects
-    .flatMap(({ name }) => rounds.exampleOf(name) ?? [])
+    .flatMap(({ name }) => course.exampleOf(name) ?? [])
     .filter(({ test }) => isSimulated(test.cell));
-  const all = [...rounds.done.b];
+  const all = [...course.done.b];
   const accepted: string[] = [];
-  if (examples.length > 0)
+  for (const [, alike] of groupBy(examples, ({ isMeasuring }) => isMeasuring))
     await shrink(
-      firstOfEach(examples, ({ test, first }) => `${test.cell.id} ${first}`),
+      firstOfEach(alike, ({ test, first }) => `${test.cell.id} ${first}`),
       (round) => {
         all.unshift(round);
         accepted.push(
@@ -40,7 +40,7 @@ export async function explainBugs(
     );
   const rows = accepted.length > 0 ? rowsWith(accepted) : suspects;
   const findingsOf = ({ name, isNew }: (typeof rows)[number]): TrackedFinding[] => {
-    const failing = rounds.done.b.flatMap(({ trials }) => trials).filter((trial) => shows(trial, name));
+    const failing = course.done.b.flatMap(({ trials }) => trials).filter((trial) => shows(trial, name));
     const findings = all.map((round) => findingsBehind(name, round)).find(({ length }) => length > 0) ?? [];
     return findings.map(
       (each): TrackedFinding => ({

@@ -9,8 +9,8 @@ import { FindingRecords } from "../findings/records.ts";
 import type { KnownBug } from "../findings/set/bug-set.ts";
 import { readSaved, recordOfSaved, SAVED } from "../findings/set/saved.ts";
 import { isDeterministic } from "../registry.ts";
-import type { Round } from "./tally.ts";
-import type { Batch, SideName, Test } from "./tests.ts";
+import type { Round } from "../campaign/suite/commits/side.ts";
+import type { Batch, SideName, Test } from "../campaign/suite/commits/tests.ts";
 
 export interface KnownBugs {
   readonly declarations: readonly Declaration[];

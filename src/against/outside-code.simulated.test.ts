@@ -30,7 +30,8 @@ export default { systems: [defineSystem({
   clients: { "unique-ids": ({ address }) => ({ generate: async () => (await fetch("http://" + address + ":8080")).text() }) },
 })] };
 `;
-const suiteOf = (reference) => ({
+const SAVE = "--save-reference reference.json";
+const suiteOf = (reference = "reference.json") => ({
   "suite.yaml": JSON.stringify({
     name: "s",
     reference,
@@ -70,27 +71,24 @@ function project(config, files = {}) {
     }
   };
   const merge = (env) => call("merge store-0 store-1", env);
-  const loseStore = () => rmSync(join(history.top, "store"), { recursive: true });
-  return { history, first, install, night, shards, merge, loseStore };
+  return { history, first, install, night, shards, merge };
 }
 
 it("notices that a program outside the repository was replaced", PATIENT, async () => {
-  const { history, first, install, night, loseStore } = project((kv) => configOf(`"${kv}"`));
-  const setting = await night();
+  const { history, first, install, night } = project((kv) => configOf(`"${kv}"`));
+  const setting = await night({}, SAVE);
   expect(setting, setting.err).toMatchObject({ code: 0, trend: { references: [{ isSetTonight: true }] } });
   expect(await night()).toMatchObject({ code: 0, limits: [{ result: "held" }] });
   install("kv.mjs", 40);
   expect(await night()).toMatchObject({ code: 1 });
   history.commit("Name a commit", suiteOf(first));
-  expect(await night()).toMatchObject({ code: 1 });
-  loseStore();
   expect(await night()).toMatchObject(NOT_CHECKED);
   expect(await night({}, "--build :")).toMatchObject(NOT_CHECKED);
 });
 
 it("notices that a variable of any name selects another program", PATIENT, async () => {
   const { install, night } = project(() => configOf("process.env.CANDIDATE"));
-  expect(await night({ CANDIDATE: install("a.mjs", 10) })).toMatchObject({ code: 0 });
+  expect(await night({ CANDIDATE: install("a.mjs", 10) }, SAVE)).toMatchObject({ code: 0 });
   expect(await night({ CANDIDATE: install("b.mjs", 40) })).toMatchObject({ code: 1 });
 });
 
@@ -103,7 +101,7 @@ it("notices that a variable selects a module which the project's own program loa
 
 it("does not let a merge measure other code than its shards have run", PATIENT, async () => {
   const { install, night, shards, merge } = project((kv) => configOf(`process.env.CANDIDATE ?? "${kv}"`));
-  await night();
+  await night({}, SAVE);
   const env = { CANDIDATE: install("b.mjs", 40) };
   await shards(env, env);
   expect(await merge()).toMatchObject({ code: 2, limits: [{ step: expect.stringContaining("CANDIDATE") }] });
@@ -112,29 +110,30 @@ it("does not let a merge measure other code than its shards have run", PATIENT, 
   expect(await merge(env)).toMatchObject({ code: 2, limits: [{ why: expect.stringContaining("b.mjs") }] });
 });
 
-it("lets a merge lack only the variables that change no run", PATIENT, async () => {
-  const files = { "server.mjs": `process.env.VERBOSE; ${server("Number(process.env.PACE)")}` };
+it("lets a merge measure only with the variables of its shards", PATIENT, async () => {
+  const files = { "server.mjs": server("Number(process.env.PACE)") };
   const { history, first, shards, merge } = project(() => configOf("own"), files);
   history.commit("Name a commit", suiteOf(first));
-  await shards({ VERBOSE: "1" }, { VERBOSE: "1" });
-  expect(await merge()).toMatchObject({ code: 0, limits: [{ result: "held" }] });
   await shards({ PACE: "40" }, { PACE: "40" });
   expect(await merge()).toMatchObject({ code: 2, limits: [{ step: expect.stringContaining("PACE") }] });
+  expect(await merge({ PACE: "40" })).toMatchObject({ code: 0, limits: [{ result: "held" }] });
 });
 
-it("measures the commit beside an outside program, until that program is replaced", PATIENT, async () => {
-  const files = { "server.mjs": server(10) };
-  const { history, first, install, night } = project((kv) => configOf("own", kv), files);
-  history.commit("Name a commit", suiteOf(first));
-  expect(await night()).toMatchObject({
-    code: 0,
-    trend: {
-      references: [{ kind: "commit", outside: [expect.stringContaining("kv.mjs"), "installed software"] }],
-    },
-  });
-  install("kv.mjs", 40);
-  expect(await night()).toMatchObject(NOT_CHECKED);
-});
+it(
+  "measures the commit beside an outside program, and says that it misses a change of that program",
+  PATIENT,
+  async () => {
+    const files = { "server.mjs": server(10) };
+    const { history, first, night } = project((kv) => configOf("own", kv), files);
+    history.commit("Name a commit", suiteOf(first));
+    expect(await night()).toMatchObject({
+      code: 0,
+      trend: {
+        references: [{ kind: "commit", outside: [expect.stringContaining("kv.mjs"), "installed software"] }],
+      },
+    });
+  },
+);
 
 it("measures the commit if its build installs the program outside the repository", PATIENT, async () => {
   const { history, install, night } = project((kv) => configOf(`"${kv}"`));

@@ -1,5 +1,5 @@
 /** The limits of a night through the built command line, for a store whose speed is in a committed file and in an option. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -69,26 +69,25 @@ it(
   },
 );
 
-it("refers to the first night's commit until the printed line accepts a slowdown", PATIENT, async () => {
-  const { history, first, night, loseStore } = project();
-  const [{ pin }] = (await night()).trend.references;
-  expect(pin).toContain(`reference: "${first.slice(0, 12)}"`);
-  history.commit("Take a shortcut", { "ms.txt": "1" });
-  expect(await night()).toMatchObject({ code: 0 });
-  history.commit("Be a little slower", { "ms.txt": "11.5" });
-  const within = await night();
-  expect(within).toMatchObject({ code: 0 });
-  expect(readFileSync(join(history.top, within.directory, "junit.xml"), "utf8")).toMatch(
-    /name="latency in m"><skipped[^>]*>median latency .* does not fail the night/,
-  );
-  history.commit("And again", { "ms.txt": "13.5" });
-  const slow = await night();
-  expect(slow).toMatchObject({ code: 1, limits: [{ name: "latency", test: "m", result: "broken" }] });
-  const [, reference] = /reference: "(\w+)"/.exec(slow.trend.references[0].renewal);
-  history.commit("Accept that", suiteOf({ reference }));
-  loseStore();
-  expect(await night()).toMatchObject({ code: 0, limits: [{ result: "held" }] });
-});
+it(
+  "needs a reference, and refers to that commit until the printed line accepts a slowdown",
+  PATIENT,
+  async () => {
+    const { history, first, night, loseStore } = project();
+    const line = `reference: "${first.slice(0, 12)}"`;
+    expect(await night()).toMatchObject({ code: 254, err: expect.stringContaining(line) });
+    history.commit("Name the reference", suiteOf({ reference: first }));
+    history.commit("Be a little slower", { "ms.txt": "11.5" });
+    expect(await night()).toMatchObject({ code: 0 });
+    history.commit("And again", { "ms.txt": "13.5" });
+    const slow = await night();
+    expect(slow).toMatchObject({ code: 1, limits: [{ name: "latency", test: "m", result: "broken" }] });
+    const [, reference] = /reference: "(\w+)"/.exec(slow.trend.references[0].renewal);
+    history.commit("Accept that", suiteOf({ reference }));
+    loseStore();
+    expect(await night()).toMatchObject({ code: 0, limits: [{ result: "held" }] });
+  },
+);
 
 it("follows edited tests, and gives both sides the flags", PATIENT, async () => {
   const { history, first: reference, night, call } = project();
@@ -135,32 +134,8 @@ it(
   },
 );
 
-it(
-  "builds no commit that only a stored night names, and passes no damaged first night over",
-  PATIENT,
-  async () => {
-    const { history, night } = project();
-    history.git("checkout", "--quiet", "-b", "other");
-    history.commit("Work elsewhere", { "notes.txt": "" });
-    await night();
-    history.git("checkout", "--quiet", "main");
-    history.commit("Be slower", { "ms.txt": "30" });
-    expect(await night()).toMatchObject({ code: 1, trend: { references: [{ kind: "night" }] } });
-    const nights = join(history.top, "store/suites/s");
-    writeFileSync(join(nights, readdirSync(nights).sort()[0], "summary.json"), "{");
-    expect(await night()).toMatchObject({ code: 2, limits: [{ result: "not checked" }] });
-  },
-);
-
-it("checks code that a flag selects against the first night, or against a file", PATIENT, async () => {
-  const { history, first, night, call, loseStore } = project();
-  await night("--set cell.version=1");
-  expect(await night("--set cell.version=20")).toMatchObject({ code: 1 });
-  history.commit("Name a commit", suiteOf({ reference: first }));
-  expect(await night("--set cell.version=20")).toMatchObject({
-    code: 2,
-    limits: [{ step: expect.stringContaining("--save-reference") }],
-  });
+it("checks code that a flag selects against a file", PATIENT, async () => {
+  const { history, night, call, loseStore } = project();
   history.commit("Name a file", suiteOf({ reference: "figures.json" }));
   expect(
     await night("--set cell.version=1 --set cell.password=4f9a1c77e2d05b38 --save-reference figures.json"),
@@ -175,7 +150,7 @@ it("checks code that a flag selects against the first night, or against a file",
     trend: { references: [{ kind: "file" }] },
   });
   expect(await night("--set cell.version=1.5")).toMatchObject({ code: 0 });
-  const experiment = await night("--set cell.version=1 --set cell.extraMs=20");
+  const experiment = await night("--set cell.version=1 --set rate=20");
   expect(experiment).toMatchObject({ code: 2, limits: [{ why: expect.stringContaining("other flags") }] });
   history.write({ "package.json": "{}" });
   expect(await night("--save-reference package.json")).toMatchObject({ code: 254 });
@@ -196,7 +171,7 @@ it(
     history.commit("Be strict", { "faultline.config.mjs": CONFIG.replace("z.object", "z.strictObject") });
     const added = { name: "added", base: { "cell.isNew": true, workload: "register" } };
     history.write({ "faultline.config.mjs": config, ...suiteOf({}, [{ name: "m" }, added]) });
-    const harmless = await night("--against HEAD --trials 12");
+    const harmless = await night("--against HEAD");
     expect(harmless, harmless.err).toMatchObject({
       code: 0,
       limits: expect.arrayContaining([expect.objectContaining({ test: "m", result: "held" })]),
@@ -211,12 +186,6 @@ it(
   },
 );
 
-it("does not compare a night with one whose flags gave other settings", PATIENT, async () => {
-  const { night } = project();
-  await night("--set cell.extraMs=1");
-  expect(await night("--set cell.extraMs=20")).toMatchObject({ code: 0, limits: [{ result: "held" }] });
-});
-
 it("notices an edit of a test that is younger than the reference", PATIENT, async () => {
   const { history, first: reference, night } = project();
   const added = (base) => suiteOf({ reference }, [{ name: "m" }, { name: "new", base }]);
@@ -224,15 +193,6 @@ it("notices an edit of a test that is younger than the reference", PATIENT, asyn
   history.commit("Correct it", added({ "cell.extraMs": 5 }));
   history.commit("Edit it", added({ "cell.extraMs": 30 }));
   expect(await night()).toMatchObject({ code: 1, limits: [{ result: "held" }, { result: "broken" }] });
-});
-
-it("notices an edit of a suite that was committed only after its first night", PATIENT, async () => {
-  const { history, night } = project();
-  const later = (extraMs) => ({ "new.yaml": suiteOf({ base: { "cell.extraMs": extraMs } })["suite.yaml"] });
-  history.write(later(0));
-  expect(await night("new.yaml")).toMatchObject({ code: 0 });
-  history.commit("Add a suite", later(20));
-  expect(await night("new.yaml")).toMatchObject({ code: 1 });
 });
 
 it("keeps a limit after a rename of the suite's file, or of its test", PATIENT, async () => {
@@ -251,15 +211,14 @@ it("keeps a limit after a rename of the suite's file, or of its test", PATIENT, 
 });
 
 it("compares no test that was renamed and given other options at once", PATIENT, async () => {
-  const { history, night } = project();
-  await night();
-  history.write(suiteOf({}, [{ name: "n", base: { "cell.extraMs": 20 }, seeds: 2 }]));
+  const { history, first: reference, night } = project();
+  history.write(suiteOf({ reference }, [{ name: "n", base: { "cell.extraMs": 20 }, seeds: 2 }]));
   const why = expect.stringContaining('may be the former test "m"');
   expect(await night("--against HEAD --trials 12")).toMatchObject({ code: 2, doubt: why });
-  for (const _ of ["first", "second"]) expect(await night()).toMatchObject({ code: 2, limits: [{ why }] });
+  expect(await night()).toMatchObject({ code: 2, limits: [{ why }] });
 });
 
-it("measures the reference again in another environment", PATIENT, async () => {
+it("measures the reference in tonight's environment", PATIENT, async () => {
   const { history } = project();
   const config = CONFIG.replace("(ms +", "(ms + Number(process.env.DELAY) +");
   const reference = history.commit("Read a variable", { "faultline.config.mjs": config });
@@ -276,7 +235,7 @@ it("measures the reference again in another environment", PATIENT, async () => {
 it("checks the limit of a test whose runs all fail for a known bug", PATIENT, async () => {
   const { history, night } = project();
   const config = CONFIG.replace("values.get(key) ?? null", "-1");
-  history.commit("Break it", { "faultline.config.mjs": config });
+  history.commit("Break it", { "faultline.config.mjs": config, ...suiteOf({ maxSlowdown: undefined }) });
   const { findings } = await night();
   const matrices = [{ name: "m", seeds: 2, known: findings.map(({ signature }) => signature) }];
   const reference = history.commit("List the bug", suiteOf({}, matrices));

@@ -1,21 +1,13 @@
 /** Adds up the rounds of one side, as if they were one night. */
 import { groupBy } from "../../core/history/group.ts";
 import { isMostlyUnknown } from "../campaign/hunt/evidence.ts";
-import type { CellState, SuiteSummary } from "../campaign/suite/summary.ts";
+import type { CellState } from "../campaign/suite/summary.ts";
 import { failuresIn, type Trial } from "../campaign/suite/trial.ts";
 import type { ComparedCell, ComparedSuite } from "../compare/assessment.ts";
-import { measuredIn } from "../compare/measured.ts";
+import type { Round } from "../campaign/suite/commits/side.ts";
+import { measurementsOf } from "../campaign/suite/readings.ts";
 import { signatureOf } from "../findings/violation.ts";
-import type { Test } from "./tests.ts";
-
-/** What one side has run in one round. Its trials and cells have the ids of their tests. */
-export interface Round {
-  readonly trials: readonly Trial[];
-  /** Missing if the round was interrupted. */
-  readonly summary?:
-    | Pick<SuiteSummary, "cells" | "declarations" | "findings" | "methods" | "tracked">
-    | undefined;
-}
+import type { Test } from "../campaign/suite/commits/tests.ts";
 
 /** `tests` are those that the side has. The signatures of `accepted` findings fail nothing. */
 export function tally(
@@ -49,9 +41,11 @@ export function tally(
       methods: summaries[0]?.methods ?? {},
     },
     trials,
-    measured: measuredIn(
-      trials,
-      summaries.flatMap(({ cells }) => cells),
+    measured: new Map(
+      [...measurementsOf(trials.filter(({ isMeasuring }) => isMeasuring))].map(([id, { runs }]) => [
+        id,
+        { runs, probeInterval: tests.find(({ cell }) => cell.id === id)?.cell.plan.probeInterval },
+      ]),
     ),
   };
 }

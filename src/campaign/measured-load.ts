@@ -2,8 +2,6 @@ import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { isLoadMeasured } from "../../core/plan/measured.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { isDeterministic, type Registry, systemOf } from "../registry.ts";
-import { declaresProbes } from "../run/assemble.ts";
-import { resolve } from "../run/resolve.ts";
 
 /**
  * The plan of a run whose figures a night or a study uses. It gets the field `measuredLoad` only if the simulator could
@@ -13,11 +11,4 @@ export function withMeasuredLoad(plan: PlanInput, registry: Registry): PlanInput
   const mayBrake =
     isDeterministic(plan) && !isLoadMeasured(plan) && !simulatedBackend.runs(systemOf(plan, registry));
   return mayBrake ? { ...plan, measuredLoad: true } : plan;
-}
-
-/** The plan with probes until each outage has ended, unless its workload declares none. */
-export function withProbes(plan: PlanInput, registry: Registry): PlanInput {
-  return declaresProbes(resolve(plan, registry), registry)
-    ? { ...plan, availability: { awaits: "outage", ...plan.availability } }
-    : plan;
 }

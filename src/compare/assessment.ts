@@ -36,8 +36,6 @@ export interface ComparedSuite {
 
 export interface Rules extends Pick<Suite, "maxSlowdown"> {
   readonly sides?: Sides;
-  /** Whether the number of trials was fixed before they ran. */
-  readonly looksOnce: boolean;
 }
 
 /** A test whose further trials would help: to tell whether a bug is new, to end a doubt, to size a slowdown, or to narrow an interval. */

@@ -9,15 +9,15 @@ import { listed } from "../../reports/html/format.ts";
 import { SuiteDirectory } from "../campaign/suite/directory.ts";
 import { counterparts, differences, outlinesOf } from "../campaign/suite/limits/matching.ts";
 import { SUITES } from "../campaign/suite/output.ts";
-import { measurementsIn, READINGS } from "../campaign/suite/readings.ts";
+import { measurementsOf, READINGS } from "../campaign/suite/readings.ts";
+import { hasFigures } from "../campaign/suite/trial.ts";
 import { TUNINGS } from "../campaign/tune/output.ts";
 import { quote } from "../run/repeat-line.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { readJson } from "../store/stored-json.ts";
-import type { ComparedSuite, ComparedTrial } from "./assessment.ts";
+import type { ComparedSuite } from "./assessment.ts";
 import { type Comparison, comparison, type Section } from "./comparison.ts";
 import { withFindings } from "./findings.ts";
-import { type Figured, measuredIn } from "./measured.ts";
 import { compareRuns, scopeOfRuns } from "./runs.ts";
 import { compareSuites, unreachedIn } from "./suites.ts";
 import { compareTunings, parseTuning, scopeOfTunings } from "./tunings.ts";
@@ -61,14 +61,18 @@ function kindOf(path: string): Comparison["kind"] {
 
 function compareNights(a: string, b: string): Comparison {
   const nights = { A: nightAt(a), B: nightAt(b) };
+  // A night without limits has one measuring run of each test, so its own runs say more. Both sides need runs of one kind.
+  const both = Object.values(nights);
+  const usesReadings =
+    both.some(({ recorded }) => recorded === 0) || both.every(({ hasLimits }) => hasLimits);
+  const sideOf = (night: Night) => ({ ...night, measured: usesReadings ? night.readings() : night.measured });
   const {
     sections,
     scope,
     needs,
     remarks: unlike,
-  } = compareSuites(withNamesOf(nights.B, nights.A), nights.B, {
+  } = compareSuites(withNamesOf(nights.B, sideOf(nights.A)), sideOf(nights.B), {
     maxSlowdown: nights.B.suite.maxSlowdown,
-    looksOnce: true,
   });
   const partial = Object.entries(nights).filter(([, { summary, recorded }]) => recorded < summary.done);
   const remarks = partial.map(
@@ -102,14 +106,19 @@ function nightAt(path: string) {
     throw new UsageError(
       `${path}: the suite is unfinished; resume it with npx faultline suite --resume ${quote(path)}`,
     );
-  const recorded = directory.finished();
-  const trials: readonly (ComparedTrial & Figured)[] =
-    recorded.length > 0 ? recorded : trialsInReadings(directory);
+  const trials = directory.finished();
+  const searches = new Set(
+    summary.cells.flatMap(({ id, tested }) => (tested && tested.kind !== "plan" ? id : [])),
+  );
   return {
     summary,
     trials,
-    measured: measuredIn(trials, summary.cells),
-    recorded: recorded.length,
+    measured: measurementsOf(
+      trials.filter((each) => hasFigures(each) && !each.isMeasuring && !searches.has(each.cell)),
+    ),
+    readings: () => readingsIn(directory),
+    recorded: trials.length,
+    hasLimits: directory.suite.maxSlowdown !== undefined,
     suite: directory.suite,
   };
 }
@@ -146,10 +155,9 @@ function withNamesOf(b: Night, { suite, summary, trials, measured }: Night): Com
 }
 
 /** The nightly workflow deletes the trials of finished nights, but keeps their readings. */
-function trialsInReadings(directory: SuiteDirectory) {
-  return (directory.has(READINGS.file) ? directory.read(READINGS) : []).flatMap((readings) =>
-    measurementsIn(readings).map((run) => ({ ...run, cell: readings.id, status: "valid" as const })),
-  );
+function readingsIn(directory: SuiteDirectory) {
+  const { tests = [] } = directory.has(READINGS.file) ? directory.read(READINGS) : {};
+  return new Map(tests.map(({ id, runs }) => [id, { runs }]));
 }
 
 function tuningOf(path: string) {

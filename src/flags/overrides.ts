@@ -1,13 +1,13 @@
 /** What `--set` and `--place` change in plans that come from elsewhere: a suite, a study, a scenario or a planted bug. */
 
-import { settingAt } from "../../core/plan/layers.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { eachOnce, type Suite } from "../campaign/suite/suite.ts";
+import { matrixWith, overridden, refuseOverlap } from "../campaign/suite/overrides.ts";
+import type { Suite } from "../campaign/suite/suite.ts";
 import type { Study } from "../campaign/tune/study.ts";
 import { systemOf } from "../registry.ts";
 import { idleSettings, layerOfSet } from "../run/idle-settings.ts";
-import { byPath, FLAG_NAMES, layered, type Settings } from "../settings/spellings.ts";
+import { byPath, type Settings } from "../settings/spellings.ts";
 import { assignment, type FlagContext } from "./plan.ts";
 
 interface OverridingFlags {
@@ -35,26 +35,10 @@ export function overridesOf(
 /** The suite with `--set` in every cell. A matrix that varies such a setting keeps only this value. Throws UsageError. */
 export function suiteWith(suite: Suite, { set }: OverridingFlags, context: Context): Suite {
   if (set === undefined) return suite;
-  const matrices = suite.matrices.map((matrix) => {
-    const overrides = overridesOf({ set }, matrix.base.system ?? suite.base.system, context);
-    const vary = Object.entries(matrix.vary).map(([varied, values]) => [
-      varied,
-      values.map((value) => overriddenValue(varied, value, overrides, matrix.name)),
-    ]);
-    return { ...matrix, base: overridden(matrix.base, overrides), vary: eachOnce(Object.fromEntries(vary)) };
-  });
-  return { ...suite, matrices };
-}
-
-/** One value of a varied setting, with the overrides of those fields that the value has. Throws UsageError. */
-function overriddenValue(varied: string, value: unknown, overrides: Overrides, matrix: string): unknown {
-  const own = byPath([{ [varied]: value }]);
-  const rivals = Object.fromEntries(
-    Object.entries(overrides).filter(([path]) => Object.keys(own).some((each) => overlap(path, each))),
+  const matrices = suite.matrices.map((matrix) =>
+    matrixWith(matrix, overridesOf({ set }, matrix.base.system ?? suite.base.system, context)),
   );
-  const changed = settingAt(layered([own, rivals], "--set"), fieldOf(varied));
-  if (changed === undefined) refuseOverlap(rivals, varied, `matrix ${matrix} varies ${varied}`);
-  return changed;
+  return { ...suite, matrices };
 }
 
 /** The study with the flags in every configuration. Throws UsageError if they set what it compares. */
@@ -74,25 +58,4 @@ export function warnIfIdle(
 ): void {
   const all = plans.map((plan) => ({ plan, layers: [layerOfSet(overrides)], isSearched: true }));
   for (const warning of idleSettings(all, project)) warn(warning);
-}
-
-function overridden(base: Overrides, overrides: Overrides): Overrides {
-  return byPath([base, overrides], "--set") as Overrides;
-}
-
-function refuseOverlap(overrides: Settings, path: string, reason: string): void {
-  const clash = Object.keys(overrides).find((each) => overlap(path, each));
-  if (clash !== undefined)
-    throw new UsageError(
-      `${clash === "place" ? "--place" : `--set ${clash}`}: ${reason}; change its file instead`,
-    );
-}
-
-/** Whether two paths are equal, or one lies within the other. */
-function overlap(one: string, other: string): boolean {
-  return `${one}.`.startsWith(`${other}.`) || `${other}.`.startsWith(`${one}.`);
-}
-
-function fieldOf(path: string): string {
-  return FLAG_NAMES.get(path) ?? path;
 }

@@ -9,31 +9,15 @@ const store = mkdtempSync(join(tmpdir(), "faultline-metrics-"));
 afterAll(() => rmSync(store, { recursive: true, force: true }));
 const options = { store, jobs: 1, onEvent() {} };
 
-const base = {
-  system: "raftkv",
-  nodes: 3,
-  duration: 6,
-  rate: 20,
-  faultInterval: 2,
-  faults: ["partition"],
-  target: "isolate-leader",
-};
-
 it("a night does not count a limit as checked on a p99 that equals the timeout", async () => {
-  const night = (first: number) =>
-    suite(
-      {
-        name: "p99",
-        maxSlowdown: { latency: 50, "latency-p99": 50 },
-        base,
-        matrices: [{ name: "leaders", seeds: 8, first }],
-      },
-      options,
-    );
-  await night(0);
-  const { trend, cells } = await night(100);
+  const faultSchedule = [{ at: 1, fault: "pause", duration: 1 }];
+  const base = { system: "raftkv", nodes: 1, duration: 2, rate: 10, timeout: 0.2, faultSchedule };
+  const { trend, cells } = await suite(
+    { name: "p99", maxSlowdown: { "latency-p99": 50 }, base, matrices: [{ name: "paused" }] },
+    { ...options, saveReference: join(store, "reference.json") },
+  );
   expect(cells[0].figures).toMatchObject({
-    medians: { "latency-p99": 5_000 },
+    medians: { "latency-p99": 200 },
     lowerBounds: expect.arrayContaining(["latency-p99"]),
   });
   expect(trend.unchecked).toEqual(["latency-p99"]);

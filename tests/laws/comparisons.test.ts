@@ -4,7 +4,7 @@
  * another one under a new name, but has other options, is not compared.
  */
 import { expect, it } from "vitest";
-import { matchTests, type SideName, suiteOfRound } from "../../src/against/tests.ts";
+import { matchTests, type SideName, suiteOfRound } from "../../src/campaign/suite/commits/tests.ts";
 import { cellsOf, parseSuite, type Suite } from "../../src/campaign/suite/suite.ts";
 import { byPath, type Settings } from "../../src/settings/spellings.ts";
 import { cases } from "./testing/cases.ts";

@@ -36,12 +36,13 @@ interface Obstacle {
   readonly finding?: Changes;
   readonly usual?: Changes;
   readonly blocked?: Changes;
-  /** Chooses a file of the store, which is damaged for one night. */
+  /** Chooses a file, which is damaged for one night. */
   readonly damaged?: () => string;
   /** Set if the obstacle is plain before the first run, so that the suite may be refused. */
   readonly mayBeRefused?: true;
 }
 
+const REFERENCE = "reference.json";
 const RUDE: Changes = { code: { checkerSays: "invalid" } };
 const POLITE: Changes = { code: { checkerSays: "valid" } };
 const only = (workload: string) => ({ matrices: [{ name: workload, base: { workload } }] });
@@ -72,9 +73,10 @@ const OBSTACLES: Record<string, Obstacle> = {
     blocked: { suite: { reference: "0123456789abcdef0123456789abcdef01234567" } },
     mayBeRefused: true,
   },
-  "the figures of the first night, which is the reference, cannot be read": {
+  "the file of figures, which is the reference, cannot be read": {
     kind: "limit",
-    damaged: () => `store/suites/nightly/${readdirSync("store/suites/nightly")[0]}/readings.json`,
+    damaged: () => REFERENCE,
+    mayBeRefused: true,
   },
   "the checker that found a bug is removed": {
     kind: "bug",
@@ -102,7 +104,7 @@ function drawSuite(dice: Dice, needsLimit: boolean): Omit<SuiteInput, "name"> {
     .slice(0, dice.oneOf([1, 2]))
     .map((workload) => ({ name: workload, base: { workload }, seeds: 2 }));
   const maxSlowdown = Object.fromEntries(metrics.map((metric) => [metric, 50]));
-  return { matrices, ...(metrics.length > 0 && { maxSlowdown }) };
+  return { matrices, ...(metrics.length > 0 && { maxSlowdown, reference: REFERENCE }) };
 }
 
 /** Checks that the verdict follows from the declarations, and that the output has the step of each that is not checked. */
@@ -146,6 +148,8 @@ it.each(Object.entries(OBSTACLES))("a night does not pass if %s", (name, obstacl
     NightlyProject.open(async (project) => {
       const { kind, finding, usual = {}, blocked = usual, damaged, mayBeRefused } = obstacle;
       const drawn = drawSuite(dice, kind === "limit");
+      project.writeSuite(drawn);
+      if (drawn.reference) await project.night("whole", { saveReference: REFERENCE, store: "merged" });
       let [suite, first] = [drawn, LUCKY];
       const night = async ({ code = {}, suite: fields, test, course }: Changes): Promise<SuiteOutcome> => {
         const [edited, ...others] = drawn.matrices;

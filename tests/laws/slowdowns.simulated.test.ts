@@ -3,7 +3,7 @@
  * measured. A night that is needlessly unknown breaks the law too.
  *
  * Only a project with a config file can have its reference measured in a checkout, and then each night costs seconds. A
- * project whose config is in memory is compared with the figures that its first night has stored.
+ * project whose config is in memory is compared with a file of figures.
  */
 import { rmSync } from "node:fs";
 import { expect, it } from "vitest";
@@ -16,13 +16,15 @@ import { CONFIG_FILE, type Course, expectVerdict, LUCKY, NightlyProject } from "
 
 /** One step of this factor stays well within the limit, and two steps exceed it by far. */
 const [STEP, LIMIT] = [1.3, 50];
+const FILE = "reference.json";
 
 interface Tree {
   /** How many steps slower than at first the store is. */
   readonly slowness: number;
   readonly name: string;
   readonly duration: number;
-  readonly reference?: Commit;
+  /** The line of the suite, and the slowness of the code that it stands for. */
+  readonly reference: { readonly line: string; readonly slowness: number };
 }
 
 interface Commit {
@@ -48,13 +50,23 @@ it.each(STORIES)(
           project.writeCode({ ms: 50 * STEP ** tree.slowness });
           project.writeSuite({
             maxSlowdown: { latency: LIMIT },
-            ...(tree.reference && { reference: tree.reference.hash }),
+            reference: tree.reference.line,
             matrices: [{ name: tree.name, seeds: 4, base: { duration: tree.duration, rate: 5 } }],
           });
           return { hash: project.commit(), tree };
         };
-        let head = commit({ slowness: 0, name: "load", duration: 2 });
-        let firstNight = head;
+        /** The reference that stands for the code of this commit. A file is committed with the next change. */
+        const referenceAt = async ({ hash, tree: { slowness } }: Commit): Promise<Tree["reference"]> => {
+          if (!hasFile) await project.night("whole", { saveReference: FILE });
+          return { line: hasFile ? hash : FILE, slowness };
+        };
+        const first = commit({
+          slowness: 0,
+          name: "load",
+          duration: 2,
+          reference: { line: FILE, slowness: 0 },
+        });
+        let head = commit({ ...first.tree, reference: await referenceAt(first) });
         const commits = [head];
         for (let day = 1; day <= days; day++) {
           const { tree } = head;
@@ -64,8 +76,12 @@ it.each(STORIES)(
             "change the speed, and edit the test": () =>
               commit({ ...tree, slowness, duration: 5 - tree.duration }),
             "change the speed, and rename the test": () => commit({ ...tree, slowness, name: `load-${day}` }),
-            "change the speed, and name a reference": () =>
-              commit({ ...tree, slowness, reference: dice.oneOf(commits) }),
+            "change the speed, and name a reference": async () =>
+              commit({
+                ...tree,
+                slowness,
+                reference: await referenceAt(hasFile ? dice.oneOf(commits) : head),
+              }),
             "branch off an earlier commit"() {
               const start = dice.oneOf(commits);
               project.git("checkout", "-q", "-b", `topic-${day}`, start.hash);
@@ -73,7 +89,6 @@ it.each(STORIES)(
             },
             "lose the store"() {
               rmSync("store", { recursive: true });
-              firstNight = head;
               return head;
             },
           };
@@ -81,16 +96,16 @@ it.each(STORIES)(
             "change the speed": hasFile ? 1 : 4,
             "change the speed, and edit the test": 2,
             "change the speed, and rename the test": 1,
-            "change the speed, and name a reference": hasFile && 3,
+            "change the speed, and name a reference": hasFile ? 3 : 1,
             "branch off an earlier commit": commits.length > 2 && 3,
             "lose the store": 1,
           });
           if (day > 1) {
             project.note(change);
-            head = changes[change]();
+            head = await changes[change]();
           }
           commits.push(head);
-          const steps = head.tree.slowness - (head.tree.reference ?? firstNight).tree.slowness;
+          const steps = head.tree.slowness - head.tree.reference.slowness;
           const course = dice.weighted<Course>({ whole: 6, sharded: 1, resumed: !hasFile && 1 });
           project.note(`night ${day}: ${course}, ${steps} steps slower than its reference`);
           const options = { first: LUCKY + 100 * day, ...(hasFile && { configFile: CONFIG_FILE }) };
@@ -122,19 +137,20 @@ it.each(["in memory", "in a file"].slice(0, cases({ quick: 1, long: 2 })))(
       const hasFile = config === "in a file";
       const maxSlowdown = { latency: 20, "latency-p99": 50 };
       const matrices = [{ name: "counter", seeds: 2, base: { workload: "counter", duration: 1 } }];
-      let first: string | undefined;
+      project.writeSuite({ matrices });
+      const reference = hasFile ? project.commit() : FILE;
       for (let day = 1; day <= 20; day++) {
         if (day === 5) matrices[0].name = "renamed";
         if (day === 9) matrices[0].base.duration = 2;
         if (day === 13) rmSync("store", { recursive: true });
         if (day === 17) matrices.push({ name: "set", seeds: 2, base: { workload: "set", duration: 1 } });
-        // The team adds the line that the first nights print.
-        project.writeSuite({ maxSlowdown, matrices, ...(hasFile && day > 2 && { reference: first }) });
-        const hash = project.commit();
-        first ??= hash;
+        project.writeSuite({ maxSlowdown, matrices, reference });
+        project.commit();
         project.note(`night ${day}`);
         const options = { first: LUCKY + 100 * day, ...(hasFile && { configFile: CONFIG_FILE }) };
-        expectVerdict(await project.night("whole", options), "valid");
+        // A file has to be saved again for a new test.
+        const saving = !hasFile && (day === 1 || day === 17) && { saveReference: FILE };
+        expectVerdict(await project.night("whole", { ...options, ...saving }), "valid");
       }
     }),
 );
@@ -148,16 +164,17 @@ it.each([50, 9, 6, 3])(
         (change: string, factor: number): Version =>
         (seed) => {
           const random = seededRandom(seed).fork(`${change} ${i}`);
-          // The first round has no failover, and a later one of the first 36 runs has one.
-          const isMeasured = seed === 20 || (seed >= 12 && random.below(100) < share);
-          return { figures: isMeasured ? { failover: factor * (1 + random.below(70) / 100) } : {} };
+          const isMeasured = seed === 5 || random.below(100) < share;
+          return {
+            figures: isMeasured ? { failover: factor * (1 + random.below(70) / 100) } : { latency: 1 },
+          };
         };
       const night = (factor: number) => drawnNight(suite, store("before", 1), store("after", factor));
       expect(await night(3)).toMatchObject({ result: "broken" });
       const { result, why } = await night(1);
       // A harmless change keeps the limit, or else the limit counts as not checked.
       if (result !== "held")
-        expect([result, why]).toEqual(["open", expect.stringContaining("it was measured in ")]);
+        expect([result, why]).toEqual(["not checked", expect.stringContaining("cannot show")]);
     }
   },
 );

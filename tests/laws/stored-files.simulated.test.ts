@@ -13,7 +13,15 @@ import { plain } from "../../src/campaign/output/table.ts";
 import { terminalLines } from "../../src/campaign/output/terminal.ts";
 import type { SuiteOutcome } from "../../src/campaign/suite/conclusion.ts";
 import { SUITES, summaryOfSuite } from "../../src/campaign/suite/output.ts";
-import { type CampaignOptions, hunt, merge, suite, sweep, tune } from "../../src/campaigns.ts";
+import {
+  type CampaignOptions,
+  hunt,
+  merge,
+  type SuiteOptions,
+  suite,
+  sweep,
+  tune,
+} from "../../src/campaigns.ts";
 import { findingsOf } from "../../src/serve/findings.ts";
 import { CampaignFiles } from "../../src/store/campaign-files.ts";
 import { cases } from "./testing/cases.ts";
@@ -34,17 +42,20 @@ afterAll(() => fs.rmSync(home, { recursive: true }));
 const newStore = (): string => fs.mkdtempSync(join(home, "store-"));
 const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value ?? null));
 const base = { system: "toy", faults: [] };
+const reference = join(home, "reference.json");
 let nights = 0;
+
+beforeAll(() => night({ ...optionsFor(newStore()), saveReference: reference }));
 
 function optionsFor(store: string, behaviour: ToyBehaviour = {}): CampaignOptions {
   return { store, config: { systems: [toyStore(() => behaviour)] }, shrinkBudget: 0, onEvent: () => {} };
 }
 
 /** Each night has seeds of its own, as in a real project. */
-function night(options: CampaignOptions, seeds = 2, hasLimit = true): Promise<SuiteOutcome> {
+function night(options: SuiteOptions, seeds = 2, hasLimit = true): Promise<SuiteOutcome> {
   const matrices = [{ name: "toy", base, seeds }];
   return suite(
-    { name: "nightly", ...(hasLimit && { maxSlowdown: { latency: 50 } }), matrices },
+    { name: "nightly", ...(hasLimit && { maxSlowdown: { latency: 50 }, reference }), matrices },
     { ...options, seed: 100 * nights++ },
   );
 }

@@ -16,6 +16,8 @@ describe("four consecutive nights", () => {
     async function night(delayMs, forgets, seed = 12) {
       const code = `export const [delayMs, forgets] = [${delayMs}, ${forgets}];`;
       writeFileSync(join(copy.path, "code.mjs"), code);
+      // The suite's limit has no reference.
+      writeFileSync(join(copy.path, "suite.yaml"), copy.text("suite.yaml").replace(/^maxSlowdown.*\n/m, ""));
       const { status, stdout } = await copy.call(`suite --jobs 1 --shrink-budget 0 --seed ${seed} --json`);
       return { status, ...JSON.parse(stdout) };
     }
@@ -37,9 +39,11 @@ describe("four consecutive nights", () => {
     });
   });
 
-  it("are no reference for latencies, which they measured in another way", async () => {
-    const { status, trend } = await project().night(30, false, 5000);
-    expect([status, trend.slowdowns]).toEqual([0, []]);
+  it("are no reference for the suite's limit, which is refused with the line to add", async () => {
+    expect(await project().call("suite")).toMatchObject({
+      status: 254,
+      stderr: expect.stringMatching(/maxSlowdown needs a reference.*reference: /s),
+    });
   });
 
   it("are compared and served", async () => {

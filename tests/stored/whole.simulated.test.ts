@@ -25,7 +25,8 @@ afterAll(() => rmSync(home, { recursive: true }));
 for (const project of PROJECTS) unpack(project, join(home, project));
 
 /** These files hold no result, or belong to a campaign that can be neither resumed nor merged, or to a nested store. */
-const UNREAD = /\/begun\.jsonl$|\/baselines\.json$|^campaigns\/hunt-.*\/trials\.jsonl$|\/found\//;
+const UNREAD =
+  /\/begun\.jsonl$|\/(baselines|reference-figures)\.json$|^campaigns\/hunt-.*\/trials\.jsonl$|\/found\//;
 
 /** Where a stored field is today. A field is named by its file and its path, as in "result.json/faults/0/bites". */
 const MOVED: readonly (readonly [RegExp, string])[] = [
@@ -44,6 +45,8 @@ const CHANGED: readonly RegExp[] = [
   // A fault's count of effects becomes its count of injections.
   /^result\.json\/scope\/checked\/\d+\/count$/,
   /^suite\.json\/suite\/compareSince$/,
+  // The figures are stored run by run, which the test below checks.
+  /^readings\.json\//,
 ];
 
 /** The plain values of `stored` that `opened` does not have in the same place, each with its path. */
@@ -72,6 +75,20 @@ it.each(PROJECTS)("every field that %s has stored is read", (project) => {
         !MOVED.some(([from, to]) => valueAt(field.replace(from, to)) === value),
     );
     expect.soft(lost.slice(0, 5), path).toEqual([]);
+  }
+});
+
+it.each(PROJECTS)("every reading that %s has stored is read", (project) => {
+  const store = join(home, project, "store");
+  for (const path of dataFilesIn(store).filter((each) => basename(each) === "readings.json")) {
+    const [stored, { tests }] = [dataOf(join(store, path)), readBack(store, path)];
+    for (const [i, { id, figures, lowerBounds }] of Array.isArray(stored) ? stored.entries() : [])
+      for (const [metric, readings] of Object.entries(figures))
+        for (const [seed, value] of readings)
+          expect([tests[i].id, tests[i].runs.find((run) => run.seed === seed).figures[metric]]).toEqual([
+            id,
+            { value, ...(lowerBounds?.[metric]?.includes(seed) && { isUnfinished: true }) },
+          ]);
   }
 });
 

@@ -3,13 +3,15 @@ import type { Suite } from "../../campaign/suite/suite.ts";
 import { summarize } from "../../campaign/suite/summary.ts";
 import type { Trial } from "../../campaign/suite/trial.ts";
 import { comparison } from "../../compare/comparison.ts";
-import { Rounds, type Runner } from "../rounds.ts";
-import { matchTests, type SideName } from "../tests.ts";
+import { Course, type Runner } from "../course.ts";
+import { matchTests, type SideName } from "../../campaign/suite/commits/tests.ts";
 
 export type DrawnTrial = Partial<Trial> & { readonly cpuSeconds: number };
 
 /** The CPU-seconds that one side needs to start a round and to warm up. */
 const START = 5;
+/** No test has time for more trials in one round. */
+const MOST = 2_000;
 const BLANK = { status: "valid", summary: "", operations: 1, seconds: 1, faults: [], elapsed: 0 } as const;
 
 export async function compareDrawn(
@@ -21,14 +23,15 @@ export async function compareDrawn(
   let cpuSeconds = 0;
   const runner: Runner = {
     announce() {},
-    spent: () => ({ seconds: cpuSeconds, cpuSeconds }),
+    spent: () => cpuSeconds,
     async run(side, batches, seconds, record) {
-      const due = batches.flatMap(({ test: { cell }, first, seeds }) =>
-        Array.from({ length: seeds }, (_, i) => ({
+      const due = batches.flatMap(({ test: { cell }, first, seeds, isMeasuring }) =>
+        Array.from({ length: Math.min(seeds, MOST) }, (_, i) => ({
           ...BLANK,
           ...draw(side, cell.id, first + i),
           cell: cell.id,
           seed: first + i,
+          ...(isMeasuring && { isMeasuring }),
         })),
       );
       // The tests take turns, and no trial starts after the time is up.
@@ -47,8 +50,9 @@ export async function compareDrawn(
     },
   };
   const tests = matchTests(earlier, suite, (plan) => plan);
-  const rounds = new Rounds(tests, { maxSlowdown: suite.maxSlowdown, looksOnce: false }, runner, budget);
-  await rounds.play();
-  const { sections, scope } = rounds.compare();
-  return { compared: comparison("suites", "a", "b", sections, scope), cpuSeconds, rounds };
+  const course = new Course(tests, { maxSlowdown: suite.maxSlowdown, isFixed: false, budget }, runner);
+  await course.play();
+  const { sections, scope } = course.compare();
+  const doubt = course.unmeasured().length > 0 && { doubt: "the time ended" };
+  return { compared: { ...comparison("suites", "a", "b", sections, scope), ...doubt }, cpuSeconds, course };
 }

@@ -107,10 +107,7 @@ export function studyOfLimit(metric: string, fields = {}): Decider {
 function night(base = {}): Decider {
   return async (outages, limit) => {
     const suite = suiteOf(limit, base);
-    // Two real runs never have the same figures.
-    const version = (side: 0 | 1) => (seed: number) => ({
-      figures: { outage: outages(seed)[side], ...("place" in base && { latency: 1 + side }) },
-    });
+    const version = (side: 0 | 1) => (seed: number) => ({ figures: { outage: outages(seed)[side] } });
     const { result } = await drawnNight(suite, version(0), version(1));
     return result === "broken" ? "worse" : result === "held" ? "not worse" : "undecided";
   };

@@ -9,6 +9,7 @@ import { storedHeadline } from "../../findings/figure.ts";
 import { isInterrupted } from "../../findings/session.ts";
 import { adoptBugs } from "../../findings/set/bug-set.ts";
 import { readSaved } from "../../findings/set/saved.ts";
+import { COMPARED } from "../../metrics/table.ts";
 import type { Spent } from "../../run/cpu-budget.ts";
 import type { Gate } from "../../run/gate/gate.ts";
 import { quote } from "../../run/repeat-line.ts";
@@ -32,19 +33,20 @@ import {
   reopenDirectory,
   resumeLine,
 } from "../lifecycle.ts";
-import { withMeasuredLoad, withProbes } from "../measured-load.ts";
+import { withMeasuredLoad } from "../measured-load.ts";
 import type { Progress, Tally } from "../progress.ts";
 import { requireSameProject, requireSameSetup } from "../same-code.ts";
 import type { Sighted } from "../sighted.ts";
+import { withStudyLoad } from "../study-load.ts";
 import { withoutDrafts } from "./bugs/of-shards.ts";
 import { requireFolderOfBugs } from "./bugs/other-folders.ts";
 import { secondsForRealScripts } from "./bugs/script-runs.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
 import { requireTestable } from "./idle.ts";
-import { limitsOn, requireLimits } from "./limits/declared.ts";
-import type { RunCells } from "./limits/measuring.ts";
+import { requireLimits } from "./limits/declared.ts";
 import { requireReplaceable } from "./limits/stored-figures.ts";
+import type { RunCells } from "./limits/tonight.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
 import { SuiteProgress } from "./progress.ts";
@@ -126,17 +128,25 @@ async function runnableCells(suite: Suite, session: SuiteSession): Promise<reado
       message: "--jobs has no effect: these real clusters run one at a time",
     });
   await requireQueue(session);
-  return cells.map((cell) => measuring(cell, suite, session));
+  return cells.map((cell) => {
+    if (!isMeasured(cell) || cell.impossible !== undefined) return cell;
+    return session.onlyMeasures
+      ? measuring(cell, session)
+      : { ...cell, plan: withMeasuredLoad(cell.plan, project) };
+  });
 }
 
-/** Extra traffic can hide bugs, so a test has probes only if a limit rests on them. */
-function measuring(cell: Cell, suite: Suite, { project }: SuiteSession): Cell {
-  if (!isMeasured(cell) || cell.impossible !== undefined) return cell;
-  const isLimited = limitsOn(cell, suite).some(({ metric }) => metric.awaits !== undefined);
-  return { ...cell, plan: withMeasuredLoad(isLimited ? withProbes(cell.plan, project) : cell.plan, project) };
+/** Extra traffic can hide bugs, so only measuring runs get the steady load and the probes. */
+function measuring(cell: Cell, { project }: SuiteSession): Cell {
+  const metrics = COMPARED.map(({ name }) => name);
+  return {
+    ...cell,
+    plan: withMeasuredLoad(withStudyLoad(cell.plan, metrics, project), project),
+    isMeasuring: true,
+  };
 }
 
-/** Makes the further runs that the limits of a night need. They are neither recorded nor shown. */
+/** Makes the measuring runs of a night. They are neither recorded nor shown. */
 function furtherRuns(directory: SuiteDirectory, session: SuiteSession): RunCells {
   const quiet: SuiteSession = {
     ...session,
@@ -145,7 +155,7 @@ function furtherRuns(directory: SuiteDirectory, session: SuiteSession): RunCells
   return async (cells, seconds) => {
     const run = new SuiteRun(
       directory,
-      cells.map((cell) => measuring(cell, directory.suite, session)),
+      cells.map((cell) => measuring(cell, session)),
       quiet,
       seconds,
     );

@@ -133,9 +133,13 @@ it("says that it cannot compare a system that is in no file, and what its limits
     name: "s",
     base: { system: "tiny", workload: "counter", faults: [], duration: 2 },
     maxSlowdown: { latency: 50 },
+    reference: join(home, "reference.json"),
     matrices: [{ name: "m" }, { name: "search", hunt: true }],
   };
-  const { directory, scope } = await suite(given, options);
+  const { directory, scope } = await suite(given, {
+    ...options,
+    saveReference: join(home, "reference.json"),
+  });
   expect(scope.notCompared.map(({ what }) => what)).toEqual(
     expect.arrayContaining(['slowdowns in the test "search"', expect.stringContaining("more CPU work")]),
   );

@@ -18,11 +18,12 @@ import { unmatchedNames } from "./bugs/known-names.ts";
 import { withScriptsOfShards } from "./bugs/of-shards.ts";
 import type { SuiteDirectory } from "./directory.ts";
 import { requireTestable } from "./idle.ts";
-import { checkLimits, type FurtherRuns } from "./limits/night.ts";
+import { checkLimits, type FurtherRuns } from "./limits/check.ts";
 import { withFigures, withLimits } from "./measured-night.ts";
 import { relinkNights, writeNight } from "./night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { pageOfNight } from "./page.ts";
+import { READINGS, readingsOf } from "./readings.ts";
 import { reviewSuite } from "./review.ts";
 import type { SuiteSession } from "./session.ts";
 import { flagsOfLimits } from "./session.ts";
@@ -64,9 +65,9 @@ export async function concludeSuite(
     ...shards.flatMap((shard) => shard.unreadable ?? []),
   ];
   const hasLimits = isWhole && stale === undefined && !isInterrupted(session);
-  const limits = hasLimits
-    ? await checkLimits(directory, cells, made, session, { ...further, isMerge: shards.length > 0 })
-    : undefined;
+  const limits = hasLimits ? await checkLimits(directory, cells, made, session, further) : undefined;
+  if (limits)
+    directory.writeJson(READINGS, readingsOf(cells, [...canonical(cells, made), ...limits.measuring]));
   const trials = [...made, ...(limits?.failures ?? [])];
   const ordered = canonical(cells, trials);
   const terms = {
@@ -81,7 +82,7 @@ export async function concludeSuite(
     ...(stale !== undefined && { stale }),
     ...(unreadable.length > 0 && { unreadable }),
   });
-  const measured = withFigures(bare, suite, cells, ordered, session.project);
+  const measured = withFigures(bare, suite, cells, ordered, session.project, limits?.measuring);
   const own = limits && !bare.isInterrupted ? withLimits(measured, limits) : measured;
   const summary: SuiteSummary = {
     ...own,

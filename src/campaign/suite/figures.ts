@@ -5,16 +5,18 @@ import { byName } from "../../../core/result/schemas.ts";
 import { cameToItsEnd } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
-import { meanOf, median, sumOf } from "../../../core/statistics.ts";
+import { meanOf, sumOf } from "../../../core/statistics.ts";
 import { amount, lasting, listed } from "../../../reports/html/format.ts";
 import { describeUnavoidable } from "../../../reports/longest-outage.ts";
+import { estimate } from "../../decide/estimate.ts";
+import { measure } from "../../decide/measurement.ts";
 import { MeasuredRun } from "../../metrics/measured-run.ts";
 import { failoversIn } from "../../metrics/outages.ts";
-import { mostIn } from "../../metrics/statistics/pairs.ts";
 import { COMPARED, WATCHED } from "../../metrics/table.ts";
 import { accountsOf } from "./accounts.ts";
+import { measurementOf, runsWithFigures } from "./readings.ts";
 import type { CellSummary } from "./summary.ts";
-import type { Attempt, Trial } from "./trial.ts";
+import { type Attempt, hasFigures, type Trial } from "./trial.ts";
 
 /** The figures of a cell. A measurement is missing if no trial has it, as an outage is in a cell without faults. */
 export const CellFigures = z
@@ -36,7 +38,7 @@ export const CellFigures = z
     failovers: z.number().exactOptional(),
     /** The percentage of a run's operations that did not succeed, as a mean over the trials. */
     unserved: z.number().exactOptional(),
-    /** The medians over the valid trials. Latencies are in milliseconds, and the others in seconds. */
+    /** The estimate of each metric from the runs that have figures. Latencies are in milliseconds, and the others in seconds. */
     medians: byName(WATCHED, z.number().exactOptional()),
     /** Which of the medians and `unserved` are only lower bounds. */
     lowerBounds: z.array(z.string()).readonly().exactOptional(),
@@ -44,9 +46,15 @@ export const CellFigures = z
   .readonly();
 export type CellFigures = z.infer<typeof CellFigures>;
 
-export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" | "isWhole"> {
+export function figuresOfRun(
+  run: Run,
+): Pick<Attempt, "figures" | "lowerBounds" | "histograms" | "missing" | "isWhole"> {
   const measured = new MeasuredRun(run);
-  const own = measured.figures([...COMPARED.map(({ name }) => name), "longest-outage"]).figures;
+  const {
+    seed: _,
+    figures: own,
+    ...rest
+  } = measure(measured, [...COMPARED.map(({ name }) => name), "longest-outage"]);
   const lowerBounds = Object.keys(own).filter((metric) => own[metric]?.isUnfinished);
   const longest = "longest-outage" in own ? run.result.longestOutage : undefined;
   const figures = {
@@ -58,27 +66,27 @@ export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" 
   const { validity, phases, nodeEnds } = run.result;
   const isWhole =
     validity === "invalid" && cameToItsEnd({}, phases) && nodeEnds.every(({ kind }) => kind !== "crash");
-  return { figures, ...(lowerBounds.length > 0 && { lowerBounds }), ...(isWhole && { isWhole }) };
+  return { figures, ...rest, ...(lowerBounds.length > 0 && { lowerBounds }), ...(isWhole && { isWhole }) };
 }
 
-/** Sums up the trials of one cell. Broken trials made no run, and so do not count. */
-export function figuresOfCell(trials: readonly Trial[]): CellFigures {
+/** Sums up the trials of one cell. Broken trials made no run, and so do not count. Its `measuring` runs add only figures. */
+export function figuresOfCell(trials: readonly Trial[], measuring: readonly Trial[] = []): CellFigures {
   const made = trials.filter(({ status }) => status !== "broken");
-  const valid = made.filter(({ status }) => status === "valid");
+  const all = [...new Set([...made, ...measuring])];
+  const measured = runsWithFigures(all);
   const valuesOf = (metric: string, among: readonly Trial[]): number[] =>
     among.flatMap(({ figures }) => figures?.[metric] ?? []);
-  const longestOutage = valuesOf("longest-outage", made).reduce((most, each) => Math.max(most, each), -1);
-  const worst = made.find(({ figures }) => figures?.["longest-outage"] === longestOutage)?.figures;
+  const longestOutage = valuesOf("longest-outage", all).reduce((most, each) => Math.max(most, each), -1);
+  const worst = all.find(({ figures }) => figures?.["longest-outage"] === longestOutage)?.figures;
   const { "unavoidable-outage": unavoidableOutage = 0 } = worst ?? {};
-  const failovers = sumOf(valuesOf("failovers", valid));
-  const unserved = meanOf(valuesOf("unserved", made));
-  const medians = WATCHED.map((figure) => [figure, median(valuesOf(figure, valid))] as const);
-  const mostOf = (metric: string, among: readonly Trial[]): number[] =>
-    among.flatMap((each) => mostIn(metric, each) ?? []);
-  const lowerBounds = [
-    ...medians.flatMap(([metric, least]) => (median(mostOf(metric, valid)) > least ? metric : [])),
-    ...((meanOf(mostOf("unserved", made)) ?? 0) > (unserved ?? 0) ? ["unserved"] : []),
-  ];
+  const failovers = sumOf(valuesOf("failovers", measured.filter(hasFigures)));
+  const unserved = meanOf(valuesOf("unserved", measured));
+  const runs = measured.map(measurementOf);
+  const estimates = WATCHED.flatMap((name) => {
+    const own = estimate(name, runs);
+    return own ? { ...own, name } : [];
+  });
+  const lowerBounds = estimates.flatMap(({ name, isUnfinished }) => (isUnfinished ? name : []));
   return {
     runs: sumOf(made.map(({ runs = 1 }) => runs)),
     operations: sumOf(made.map(({ operations }) => operations)),
@@ -89,10 +97,10 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
     ...(worst && { longestOutage }),
     ...(unavoidableOutage > 0 && { unavoidableOutage }),
     ...(worst?.["lone-node-outages"] === 1 && { isOfLoneNode: true }),
-    ...(made.some((trial) => trial.lowerBounds?.includes("longest-outage")) && { isOutageLowerBound: true }),
+    ...(all.some((trial) => trial.lowerBounds?.includes("longest-outage")) && { isOutageLowerBound: true }),
     ...(failovers > 0 && { failovers }),
     ...(unserved !== undefined && { unserved }),
-    medians: Object.fromEntries(medians.filter(([, value]) => !Number.isNaN(value))),
+    medians: Object.fromEntries(estimates.map(({ name, value }) => [name, value])),
     ...(lowerBounds.length > 0 && { lowerBounds }),
   };
 }

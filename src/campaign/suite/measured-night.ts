@@ -8,7 +8,7 @@ import { REPORT } from "../../store/night-reports.ts";
 import { omitted } from "../scope.ts";
 import type { Declaration } from "./declarations.ts";
 import { figuresOfCell } from "./figures.ts";
-import type { CheckedLimits } from "./limits/night.ts";
+import type { CheckedLimits } from "./limits/results.ts";
 import { nameOfTest } from "./scope.ts";
 import { type Cell, cellsOf, type Suite } from "./suite.ts";
 import type { CellSummary, SuiteSummary } from "./summary.ts";
@@ -23,6 +23,7 @@ export function withFigures(
   cells: readonly Cell[],
   trials: readonly Trial[],
   project: Registry,
+  measuring: readonly Trial[] = [],
 ): SuiteSummary {
   const written = new Map(cellsOf(suite, () => {}).map(({ id, plan }) => [id, plan]));
   const byId = new Map(cells.map((cell) => [cell.id, cell]));
@@ -37,7 +38,10 @@ export function withFigures(
     return {
       ...summed,
       tested: testedBy(cell, written.get(cell.id) ?? {}, own, project),
-      figures: figuresOfCell(own),
+      figures: figuresOfCell(
+        own,
+        measuring.filter((each) => each.cell === cell.id),
+      ),
       ...(run !== undefined && { report: join(run, REPORT) }),
     };
   };

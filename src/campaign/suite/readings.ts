@@ -5,43 +5,27 @@
 
 import { z } from "zod";
 import { digestOf } from "../../../cluster/digest.ts";
+import { groupBy } from "../../../core/history/group.ts";
 import { isObject } from "../../../core/history/json.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { WATCHED } from "../../metrics/table.ts";
-import { type Registry, systemOf } from "../../registry.ts";
+import { Measurement } from "../../decide/measurement.ts";
+import { LOOKS } from "../../decide/race.ts";
+import type { Figure } from "../../metrics/metric.ts";
+import { COMPARED } from "../../metrics/table.ts";
 import type { Shelf } from "../../store/campaign-files.ts";
-import { OutsideCode } from "./outside-code.ts";
-import { type Cell, cellsOf, isSimulated, type Suite } from "./suite.ts";
+import { withFormats } from "../../store/formats.ts";
+import { MIGRATIONS } from "../../store/migrations/table.ts";
+import type { Cell } from "./suite.ts";
 import { hasFigures, type Trial } from "./trial.ts";
 
-/** What one run has measured. */
-export const Measurement = z.object({
-  seed: z.number(),
-  figures: z.record(z.string(), z.number().min(0)).readonly().exactOptional(),
-  /** The metrics among `figures` whose true values may be far higher. */
-  lowerBounds: z.array(z.string()).readonly().exactOptional(),
+const Readings = z.object({
+  tests: z.array(z.object({ id: z.string(), runs: z.array(Measurement).readonly() })).readonly(),
 });
-export type Measurement = z.infer<typeof Measurement>;
 
-const CellReadings = z.object({
-  id: z.string(),
-  /** The digest of the cell's settings. */
-  settings: z.string(),
-  isReal: z.boolean(),
-  figures: z.record(z.string(), z.array(z.tuple([z.number(), z.number().min(0)]).readonly()).readonly()),
-  /** For a metric, the seeds whose readings are only lower bounds. */
-  lowerBounds: z.record(z.string(), z.array(z.number()).readonly()).exactOptional(),
-  /** How many further runs have not passed. */
-  dropped: z.int().min(0).exactOptional(),
-  /** What the runs have run from outside the repository, if anything. */
-  outside: z.array(OutsideCode).readonly().exactOptional(),
-});
-type CellReadings = z.infer<typeof CellReadings>;
-
-export const READINGS: Shelf<readonly CellReadings[]> = {
+export const READINGS: Shelf<z.infer<typeof Readings>> = {
   folder: "suites",
   file: "readings.json",
-  schema: z.array(CellReadings),
+  schema: withFormats(Readings, MIGRATIONS.readings),
   indent: 0,
 };
 
@@ -72,61 +56,47 @@ export function isMeasured(cell: Cell): boolean {
   return kindOf(cell) === "plan";
 }
 
-/** The figures are rounded as they are stored. */
+/** The runs that give a test its figures: its measuring runs, or the runs that it has if there are none. */
+export function runsWithFigures(trials: readonly Trial[]): readonly Trial[] {
+  const measuring = trials.filter(({ isMeasuring }) => isMeasuring);
+  return measuring.length > 0 ? measuring : trials;
+}
+
 export function measurementOf(trial: Trial): Measurement {
-  const { seed, figures = {}, lowerBounds } = trial;
-  const rounded = WATCHED.flatMap((name) =>
-    name in figures ? [[name, Number(figures[name]?.toPrecision(4))]] : [],
-  );
-  return hasFigures(trial)
-    ? { seed, figures: Object.fromEntries(rounded), ...(lowerBounds && { lowerBounds }) }
-    : { seed };
-}
-
-export function readingsOf(
-  tests: readonly (readonly [Cell, readonly Measurement[], (readonly OutsideCode[])?, number?])[],
-  suite: Suite,
-  project: Registry,
-): readonly CellReadings[] {
-  const written = new Map(cellsOf(suite, () => {}).map(({ id, plan }) => [id, plan]));
-  return tests.flatMap(([cell, runs, outside = [], dropped]) => {
-    const { id, plan } = cell;
-    const settings = digestOfSettings(
-      written.get(id) ?? {},
-      systemOf(plan, project).name,
-      plan.place ?? "simulated",
-    );
-    const readings = (name: string) =>
-      runs.flatMap(({ seed, figures }) =>
-        figures?.[name] === undefined ? [] : [[seed, figures[name]] as const],
-      );
-    const bounds = (name: string) =>
-      runs.flatMap(({ seed, lowerBounds }) => (lowerBounds?.includes(name) ? seed : []));
-    const cutOff = WATCHED.filter((name) => bounds(name).length > 0);
-    const figures = Object.fromEntries(WATCHED.map((name) => [name, readings(name)]));
-    const lowerBounds = Object.fromEntries(cutOff.map((name) => [name, bounds(name)]));
-    return runs.length === 0
+  const { seed, figures = {}, lowerBounds = [], histograms, missing } = trial;
+  if (!hasFigures(trial)) return { seed, figures: {} };
+  const own = COMPARED.flatMap(({ name }): [string, Figure][] => {
+    const value = figures[name];
+    return value === undefined
       ? []
-      : {
-          id,
-          settings,
-          isReal: !isSimulated(cell),
-          figures,
-          lowerBounds,
-          ...(dropped !== undefined && { dropped }),
-          ...(outside.length > 0 && { outside }),
-        };
+      : [[name, { value, ...(lowerBounds.includes(name) && { isUnfinished: true }) }]];
   });
+  return {
+    seed,
+    figures: Object.fromEntries(own),
+    ...(histograms && { histograms }),
+    ...(missing && { missing }),
+  };
 }
 
-/** Lowest seed first. */
-export function measurementsIn({ figures, lowerBounds = {} }: CellReadings): readonly Measurement[] {
-  const bySeed = new Map<number, Record<string, number>>();
-  for (const [name, readings] of Object.entries(figures))
-    for (const [seed, value] of readings) bySeed.set(seed, { ...bySeed.get(seed), [name]: value });
-  const boundsOf = (seed: number) =>
-    Object.keys(lowerBounds).filter((name) => lowerBounds[name]?.includes(seed));
-  return [...bySeed]
-    .sort(([a], [b]) => a - b)
-    .map(([seed, own]) => ({ seed, figures: own, lowerBounds: boundsOf(seed) }));
+/** The measurements of these trials, by their tests. */
+export function measurementsOf(
+  trials: readonly Trial[],
+): Map<string, { readonly runs: readonly Measurement[] }> {
+  return new Map(
+    [...groupBy(trials, ({ cell }) => cell)].map(([id, own]) => [id, { runs: own.map(measurementOf) }]),
+  );
+}
+
+/** No question looks at more runs than are kept. */
+export function readingsOf(cells: readonly Cell[], trials: readonly Trial[]): z.infer<typeof Readings> {
+  const byTest = groupBy(trials, ({ cell }) => cell);
+  const tests = cells.filter(isMeasured).map(({ id }) => ({
+    id,
+    runs: runsWithFigures(byTest.get(id) ?? [])
+      .filter(hasFigures)
+      .slice(0, LOOKS.at(-1))
+      .map(measurementOf),
+  }));
+  return { tests: tests.filter(({ runs }) => runs.length > 0) };
 }

@@ -314,6 +314,12 @@ function trialOf(
     ...(attempt.missedSteps && { missedSteps: attempt.missedSteps }),
     figures,
     ...(attempt.lowerBounds && { lowerBounds: attempt.lowerBounds }),
+    ...(cell.isMeasuring && {
+      isMeasuring: true,
+      ...(seen.length > 0 && { plan: { ...cell.plan, seed } }),
+      ...(attempt.histograms && { histograms: attempt.histograms }),
+      ...(attempt.missing && { missing: attempt.missing }),
+    }),
     ...(attempt.isWhole && { isWhole: true }),
     ...(attempt.outside && { outside: attempt.outside }),
     ...(phenomena && { phenomena }),

@@ -3,21 +3,24 @@
 import { quote } from "shlex";
 import type { Commit } from "../../store/commit.ts";
 import type { Session } from "../session.ts";
-import type { Commits } from "./limits/commits.ts";
 import type { CellState } from "./summary.ts";
 
 export interface SuiteSession extends Session<SuiteEvent> {
-  /** Undefined if a checkout cannot load the project. */
-  readonly commits?: Commits | undefined;
+  /** The words of the flags for a checkout of the reference. Undefined if a checkout cannot load the project. */
+  readonly checkouts?:
+    | { readonly build?: string | undefined; readonly allow?: readonly string[] | undefined }
+    | undefined;
   /** The file that gets the figures of a suite, so that they can be its reference. */
   readonly saveReference?: string | undefined;
   /** Whether a suite leaves out the report of each test's first trial, which it stores even if that trial passes. */
   readonly storesNoPass?: boolean;
+  /** Whether all runs of the suite's tests are measuring runs, as in some rounds of a checkout. */
+  readonly onlyMeasures?: boolean;
 }
 
 /** The flags that a night needs again when it is resumed. */
-export function flagsOfLimits({ commits, saveReference }: SuiteSession): string[] {
-  return Object.entries({ build: commits?.build, "save-reference": saveReference }).flatMap(
+export function flagsOfLimits({ checkouts, saveReference }: SuiteSession): string[] {
+  return Object.entries({ build: checkouts?.build, "save-reference": saveReference }).flatMap(
     ([flag, value]) => (value === undefined ? [] : `--${flag} ${quote(value)}`),
   );
 }

@@ -80,7 +80,7 @@ export const Suite = z.strictObject({
       `for \`${WATCHED.slice(0, -1).join("`, `")}\` or \`${WATCHED.at(-1)}\`, the percentage by which it may become worse before the night fails`,
     ),
   reference: reference.describe(
-    "what `maxSlowdown` refers to: the hash or tag of a commit, or a file of figures that ends in `.json`, relative to the suite's file; by default the commit of the first stored night",
+    "what `maxSlowdown` refers to: the hash or tag of a commit, or a file of figures that ends in `.json`, relative to the suite's file; a night with limits needs one",
   ),
 });
 export type Suite = z.infer<typeof Suite>;
@@ -93,8 +93,8 @@ export interface Cell {
   readonly id: string;
   readonly matrix: string;
   readonly plan: PlanInput;
-  /** The kind of client that its workload uses. It is set for the check of limits. */
-  readonly client?: string | undefined;
+  /** Set if its plan has the steady load and the probes of a measuring run. */
+  readonly isMeasuring?: true;
   /** A range, which may be a million long. Only a shard's has a step. */
   readonly seeds: { readonly first: number; readonly length: number; readonly step?: number };
   /** Set if another shard has the cell's first trial, whose run is stored, or if that run is not wanted. */

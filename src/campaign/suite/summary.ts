@@ -150,7 +150,7 @@ export const SuiteSummary = z
     /** The stored findings and unfinished nights that could not be read. If there are any, the result is never valid. */
     unreadable: z.array(Unreadable).readonly().exactOptional(),
     /**
-     * Compares the measurements of this run of the suite with those of earlier runs. The field is missing if this run was
+     * Compares the measurements of this run of the suite with those of its reference. The field is missing if this run was
      * interrupted, is only one shard, or has `stale` set.
      */
     trend: Trend.exactOptional(),

@@ -7,6 +7,7 @@ import { type Failure, FailureFields } from "../../../core/result/failure.ts";
 import { OmissionSchema, ScopeSchema } from "../../../core/result/schemas.ts";
 import type { RunResult } from "../../../core/result.ts";
 import { FaultCount, RunResultFields } from "../../../core/result.ts";
+import { MeasurementFields } from "../../decide/measurement.ts";
 import { Seen } from "../../findings/sightings.ts";
 import { signatureOf } from "../../findings/violation.ts";
 import { withFormats } from "../../store/formats.ts";
@@ -32,7 +33,7 @@ type Found = z.infer<typeof Found>;
 export interface Attempt
   extends Observation,
     Pick<RunResult, "traceHash">,
-    Pick<Trial, "runs" | "injections" | "lowerBounds" | "isWhole" | "outside"> {
+    Pick<Trial, "runs" | "injections" | "lowerBounds" | "histograms" | "missing" | "isWhole" | "outside"> {
   readonly failures: readonly Found[];
   /** What the run measured, by name: the figures that nights compare, `unserved`, `longest-outage`, and some counts. */
   readonly figures: { readonly [metric: string]: number };
@@ -104,7 +105,7 @@ export const TrialFields = z.object({
     )
     .readonly()
     .exactOptional(),
-  /** The plan that a hunt drew, or the variation of a scenario, if it failed. It has not passed the gate. */
+  /** If it failed: the plan that a hunt drew, that of a measuring run, or the variation of a scenario. It has not passed the gate. */
   plan: z.record(z.string(), z.unknown()).readonly().exactOptional(),
   /** How many runs it made, if it explored or repeated a scenario. */
   runs: z.number().exactOptional(),
@@ -118,6 +119,9 @@ export const TrialFields = z.object({
   figures: z.record(z.string(), z.number()).readonly().exactOptional(),
   /** The metrics among `figures` whose true values may be far higher. */
   lowerBounds: z.array(z.string()).readonly().exactOptional(),
+  /** Set for a measuring run, which has the test's plan with a steady load and probes. Only such a run has the next two fields. */
+  isMeasuring: z.literal(true).exactOptional(),
+  ...MeasurementFields.pick({ histograms: true, missing: true }).shape,
   /** Set if the run has failed, and yet has come to its end with all its nodes. */
   isWhole: z.literal(true).exactOptional(),
   /** What its nodes have run from outside the repository, if anything. */
@@ -163,8 +167,8 @@ export function distinct<F extends Failure>(failures: readonly F[]): readonly F[
   return [...groupBy<F, string>(failures, signatureOf).values()].map(([first]) => first);
 }
 
-export function keyOf({ cell, seed }: Pick<Trial, "cell" | "seed">): string {
-  return `${cell} ${seed}`;
+export function keyOf({ cell, seed, isMeasuring }: Pick<Trial, "cell" | "seed" | "isMeasuring">): string {
+  return `${cell} ${seed}${isMeasuring ? " measuring" : ""}`;
 }
 
 /** Keeps only the last outcome of a trial that was run again. */

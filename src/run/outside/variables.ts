@@ -4,7 +4,7 @@ import type { Project } from "../../project/config.ts";
 import { sourcesOf, type VariableDigests } from "../../store/fingerprint.ts";
 
 /** These variables only say where a command runs. */
-export const OF_TERMINAL = /^(CI|USER|HOSTNAME|LANG|TERM|SHELL|NO_COLOR|TMPDIR|npm_.*)$/;
+const OF_TERMINAL = /^(CI|USER|HOSTNAME|LANG|TERM|SHELL|NO_COLOR|TMPDIR|npm_.*)$/;
 /** The jobs of one night may differ in these variables. Each trial records the programs that they lead to. */
 const OF_MACHINE = /^(PATH|HOME|PWD)$/;
 

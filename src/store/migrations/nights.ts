@@ -55,6 +55,36 @@ export function nightFrom1(stored: Fields): Fields {
   });
 }
 
+/** Format 1 is a list of tests, and has a list of [seed, value] for each metric of a test. */
+export function readingsFrom1(stored: Fields): Fields {
+  const tests = stored.map(({ id, figures, lowerBounds = {} }: Fields) => {
+    const runs = new Map<number, Fields>();
+    for (const [metric, readings] of Object.entries<[number, number][]>(figures))
+      for (const [seed, value] of readings)
+        runs.set(seed, { ...runs.get(seed), [metric]: figureOf(value, lowerBounds[metric]?.includes(seed)) });
+    return { id, runs: [...runs].sort(([a], [b]) => a - b).map(([seed, own]) => ({ seed, figures: own })) };
+  });
+  return { tests };
+}
+
+/** In format 1, a figure is a number, and a run lists its unfinished metrics. */
+export function figuresFrom1(stored: Fields): Fields {
+  const runFrom1 = ({ seed, figures = {}, lowerBounds = [] }: Fields): Fields => {
+    const own = Object.entries(figures).map(([metric, value]) => [
+      metric,
+      figureOf(value, lowerBounds.includes(metric)),
+    ]);
+    return { seed, figures: Object.fromEntries(own) };
+  };
+  return within(stored, {
+    tests: ({ dropped: _, outside: __, ...test }) => within(test, { runs: runFrom1 }),
+  });
+}
+
+function figureOf(value: unknown, isUnfinished: boolean | undefined): Fields {
+  return { value, ...(isUnfinished && { isUnfinished }) };
+}
+
 function cellFrom1(cell: Fields): Fields {
   return within(renamed(cell, "toothless", "ineffectiveFaults"), {
     tested(tested) {

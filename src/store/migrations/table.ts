@@ -4,7 +4,7 @@
  * format 1; with its first migration, list it here and wrap its schema in `withFormats`.
  */
 import { findingFrom1, laterScriptsFrom1 } from "./findings.ts";
-import { begunNightFrom1, nightFrom1, trialFrom1 } from "./nights.ts";
+import { begunNightFrom1, figuresFrom1, nightFrom1, readingsFrom1, trialFrom1 } from "./nights.ts";
 import { comparisonFrom1, searchFrom1 } from "./outcomes.ts";
 import { causeFrom1, resultFrom1 } from "./runs.ts";
 import { studyFrom1 } from "./studies.ts";
@@ -26,8 +26,10 @@ export const MIGRATIONS = {
   trial: [trialFrom1],
   /** summary.json and interrupted.json of a night. */
   night: [nightFrom1],
+  /** readings.json of a night. */
+  readings: [readingsFrom1],
   /** The file of `--save-reference`. */
-  figures: [],
+  figures: [figuresFrom1],
   /** tuning.json, and the output of `tune --json`. */
   study: [studyFrom1],
   /** summary.json of a hunt or an exploration. */

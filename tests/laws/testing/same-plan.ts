@@ -7,10 +7,14 @@ import type { PlanInput } from "../../../core/plan.ts";
 import { exitCode } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import type { Omission, Scope } from "../../../core/scope.ts";
-import { median } from "../../../core/statistics.ts";
 import { exitCodeOf, type Summary, spansOf } from "../../../src/campaign/output/summary.ts";
 import { terminalLines } from "../../../src/campaign/output/terminal.ts";
 import { figuresOfRun } from "../../../src/campaign/suite/figures.ts";
+import { withStudyLoad } from "../../../src/campaign/study-load.ts";
+import { estimate } from "../../../src/decide/estimate.ts";
+import { measure } from "../../../src/decide/measurement.ts";
+import { MeasuredRun } from "../../../src/metrics/measured-run.ts";
+import { WATCHED } from "../../../src/metrics/table.ts";
 import { summaryOfSuite } from "../../../src/campaign/suite/output.ts";
 import { summaryOfSweep } from "../../../src/campaign/sweep/output.ts";
 import { summaryOfTuning } from "../../../src/campaign/tune/output.ts";
@@ -112,7 +116,7 @@ async function expectOfSuite(
   const matrices = Object.entries(settings).map(([name, own]) => ({ name, base: own, seeds: SEEDS.length }));
   const night = await suite({ name: "law", base, matrices }, options);
   const summary = summaryOfSuite(night, "");
-  for (const { name, runs, isDisqualified } of parts) {
+  for (const { name, plan, runs, isDisqualified } of parts) {
     const cell = night.cells.find(({ id }) => id === name);
     const [valid, invalid, unknown] = ["valid", "invalid", "unknown"].map((each) => count(runs, each));
     expect(cell).toMatchObject({ valid, invalid, unknown, broken: 0 });
@@ -120,13 +124,12 @@ async function expectOfSuite(
     else if (unknown) expect(cell?.state).toBe("unknown");
     else if (isDisqualified) expect(cell?.state).toBe("vacuous");
     else if (runs.every(passes)) expect(cell?.state).toBe("valid");
-    const figures = runs
-      .filter(({ result }) => result.validity === "valid")
-      .map((run) => figuresOfRun(run).figures);
-    for (const figure of ["latency", "latency-p99", "outage"] as const)
-      expect(cell?.figures?.medians[figure] ?? Number.NaN).toBe(
-        median(figures.flatMap((each) => each[figure] ?? [])),
-      );
+    if (!runs.every(passes)) continue;
+    const project = projectOf(options.config ?? {}, "law");
+    const measuring = withStudyLoad({ ...plan, seed: 0, measuredLoad: true }, WATCHED, project);
+    const run = await runInMemory(measuring, project);
+    const measured = run.result.validity === "valid" ? [measure(new MeasuredRun(run), WATCHED)] : [];
+    for (const figure of WATCHED) expect(cell?.figures?.medians[figure]).toBe(estimate(figure, measured)?.value);
   }
   const states = night.cells.map(({ state }) => state);
   expect(codeOf(summary)).toBe(

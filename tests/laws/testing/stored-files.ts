@@ -9,7 +9,6 @@ import { hunts } from "../../../src/campaign/hunt/campaign.ts";
 import { CorpusDirectory } from "../../../src/campaign/hunt/corpus-directory.ts";
 import { HUNTS } from "../../../src/campaign/hunt/output.ts";
 import { suiteShards } from "../../../src/campaign/suite/campaign.ts";
-import { REFERENCE_FIGURES } from "../../../src/campaign/suite/limits/measuring.ts";
 import { NIGHT_FILES } from "../../../src/campaign/suite/unreadable.ts";
 import { sweeps } from "../../../src/campaign/sweep/campaign.ts";
 import { tunings } from "../../../src/campaign/tune/campaign.ts";
@@ -89,7 +88,7 @@ export function readBack(store: string, path: string): unknown {
     return [...directory.trials<unknown>(KINDS[campaign?.command ?? "suite"].entry(UncheckedPlan))];
   const stored =
     [HUNTS, EXPLORATIONS, TUNINGS, COMPARISONS].find((each) => each.folder === folder) ??
-    [...NIGHT_FILES, REFERENCE_FIGURES].find((each) => each.file === file);
+    NIGHT_FILES.find((each) => each.file === file);
   return stored && directory.read<unknown>(stored);
 }
 

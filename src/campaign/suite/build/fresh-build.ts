@@ -40,7 +40,7 @@ export function afterBuild(session: SuiteSession, read: () => Suite): Suite {
 function buildFor(
   plans: readonly PlanInput[],
   imported: readonly string[],
-  { project, commits }: SuiteSession,
+  { project, checkouts }: SuiteSession,
 ): void {
   const own = plans.filter((plan) => !builtins.systems.includes(systemOf(plan, project)));
   const builds = own.flatMap((plan): Command[] => {
@@ -62,7 +62,7 @@ function buildFor(
   ).filter(isBuildOutput);
   const [skipped] = unbuilt.flatMap((plan) => skippedBuildOf(plan, project) ?? []);
   if (ignored !== undefined || skipped !== undefined) {
-    const line = commits?.build ?? (buildScriptIn(".") === undefined ? undefined : buildIn("."));
+    const line = checkouts?.build ?? (buildScriptIn(".") === undefined ? undefined : buildIn("."));
     const cause =
       ignored === undefined
         ? `only Docker runs the Dockerfile's ${skipped}`

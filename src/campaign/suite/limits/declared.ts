@@ -1,11 +1,14 @@
 /** The limits and the references that a suite declares, and which of them are refused before the first run. */
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { slashed } from "../../../../cluster/files.ts";
+import { unlessThrown } from "../../../../core/attempt.ts";
 import { playedFaults } from "../../../../core/script/play.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { ATTACHED } from "../../../attached/backend.ts";
+import { Repository } from "../../../checkout/repository.ts";
 import { type ComparedMetric, WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
 import type { Registry } from "../../../registry.ts";
+import { quote } from "../../../run/repeat-line.ts";
 import { resolve as resolvePlan } from "../../../run/resolve.ts";
 import { whyUnseen } from "../../../run/unseen-metrics.ts";
 import { isMeasured } from "../readings.ts";
@@ -13,7 +16,10 @@ import type { SuiteSession } from "../session.ts";
 import type { Cell, Suite } from "../suite.ts";
 import { readFigures } from "./stored-figures.ts";
 
-export interface Limit {
+/** A hash of this length stays unambiguous while the repository grows. */
+const HASH_LENGTH = 12;
+
+interface Limit {
   readonly metric: ComparedMetric & { readonly name: Watched };
   readonly percent: number;
 }
@@ -67,18 +73,24 @@ export function requireLimits(
   suite: Suite,
   cells: readonly Cell[],
   origin: string | undefined,
-  { commits, saveReference, notify, project }: SuiteSession,
+  { checkouts, saveReference, notify, project }: SuiteSession,
 ): void {
   const { name } = suite;
   requireMeasurable(suite, cells);
   requireSeen(suite, cells, project);
   const limited = cells.filter((cell) => limitsOn(cell, suite).length > 0);
   const checked = new Set<string>();
+  const repository =
+    checkouts && limited.length > 0 ? unlessThrown(() => Repository.around(".", "the suite")) : undefined;
   for (const cell of limited) {
     const { value, file } = namedReference(cell, suite, origin) ?? {};
+    if (value === undefined && saveReference === undefined)
+      throw new UsageError(
+        `${name}: maxSlowdown needs a reference, which says what the limits refer to; ${adviceFor(cell, origin, repository)}`,
+      );
     if (value === undefined || checked.has(value)) continue;
     checked.add(value);
-    if (file === undefined && commits?.mayMove(value))
+    if (file === undefined && repository && mayMove(value, repository))
       throw new UsageError(
         `${name}: reference: ${value} may name another commit tomorrow, so slowdowns would never add up; write a tag, or the hash that git rev-parse prints`,
       );
@@ -96,4 +108,23 @@ export function requireLimits(
       kind: "warning",
       message: `${field} has no effect, because no limit of maxSlowdown refers to it`,
     });
+}
+
+/** The quotes keep YAML from reading a hash as a number. */
+export function lineFor(hash: string): string {
+  return `reference: "${hash.slice(0, HASH_LENGTH)}"`;
+}
+
+function adviceFor({ plan }: Cell, origin: string | undefined, repository: Repository | undefined): string {
+  const hash = plan.place === ATTACHED ? undefined : repository?.commitOf("HEAD");
+  const file = quote(slashed(join(dirname(origin ?? "."), "reference.json")));
+  return hash === undefined
+    ? `run the suite once with --save-reference ${file}, and add this line to the suite: reference: reference.json`
+    : `to refer to the current commit, add this line to the suite: ${lineFor(hash)}`;
+}
+
+/** Whether the revision is no hash and no tag, so that it may name another commit tomorrow. */
+function mayMove(revision: string, repository: Repository): boolean {
+  const hash = repository.commitOf(revision);
+  return hash !== undefined && !hash.startsWith(revision.toLowerCase()) && !repository.isTag(revision);
 }

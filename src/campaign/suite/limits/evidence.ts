@@ -1,10 +1,12 @@
 /** What the trials of a test show about the code that they have run. */
+import { basename } from "node:path";
+import { buildScriptIn } from "../../../project/package-manager.ts";
 import { systemOf } from "../../../registry.ts";
 import type { OutsideCode } from "../outside-code.ts";
 import type { SuiteSession } from "../session.ts";
 import type { Cell } from "../suite.ts";
 import { hasFigures, type Trial } from "../trial.ts";
-import { Unavailable } from "./commits.ts";
+import { Unavailable } from "./race.ts";
 
 export class Evidence {
   /** What the test has run from outside the repository. */
@@ -16,11 +18,11 @@ export class Evidence {
   /** Whether a build of the repository is said to make the program or image. Two builds of one commit may differ. */
   readonly isBuilt: (code: OutsideCode) => boolean;
 
-  constructor({ id, plan }: Cell, trials: readonly Trial[], { project, commits }: SuiteSession) {
+  constructor({ id, plan }: Cell, trials: readonly Trial[], { project, checkouts }: SuiteSession) {
     const own = trials.filter((trial) => trial.cell === id && trial.status !== "broken");
     const system = systemOf(plan, project);
     const hasBuild = system.build !== undefined;
-    this.isBuilt = (code) => hasBuild || commits?.mayBuild(code) === true;
+    this.isBuilt = (code) => hasBuild || (checkouts !== undefined && mayBuild(code, checkouts.build));
     this.code = own.find(({ outside }) => outside)?.outside ?? [];
     const installed = plan.place === "ssh" ? "the software on the hosts" : "installed software";
     this.shared = [...this.code.map(({ name }) => name), ...(system.name === "raftkv" ? [] : [installed])];
@@ -48,12 +50,12 @@ export class Evidence {
   otherCodeIn(trials: readonly Trial[]): OutsideCode | undefined {
     return trials
       .filter(hasFigures)
-      .map((trial) => this.differenceFrom(trial))
+      .map((trial) => this.#differenceFrom(trial))
       .find(Boolean);
   }
 
   /** A program or an image that only this trial, or only the night's own trials, have run. */
-  differenceFrom({ outside = [] }: Pick<Trial, "outside">): OutsideCode | undefined {
+  #differenceFrom({ outside = [] }: Pick<Trial, "outside">): OutsideCode | undefined {
     const isSame = (one: OutsideCode, other: OutsideCode): boolean =>
       (one.digest !== undefined && one.digest === other.digest) ||
       (one.name === other.name && (!one.digest || !other.digest || this.isBuilt(one)));
@@ -61,11 +63,14 @@ export class Evidence {
       some.find((one) => !others.some((other) => isSame(one, other)));
     return onlyIn(this.code, outside) ?? onlyIn(outside, this.code);
   }
+}
 
-  /** A program or an image that had other content under the same name when the `earlier` code was recorded. */
-  replacedSince(earlier: readonly OutsideCode[] = []): OutsideCode | undefined {
-    return this.code.find(({ name, digest }) =>
-      earlier.some((each) => each.name === name && each.digest && digest && each.digest !== digest),
-    );
-  }
+/** Whether the command of `--build`, or the script `build` of the project's package, may make this program or image. */
+function mayBuild({ kind, name, isDependency }: OutsideCode, build: string | undefined): boolean {
+  // `--build true` declares that nothing has to be built.
+  if (build !== undefined) return build !== "true";
+  const script = buildScriptIn(".");
+  // A checkout shows whether the script writes the program under test. It cannot show that for an image.
+  if (script === undefined || (kind === "program" && !isDependency)) return script !== undefined;
+  return script.includes(kind === "image" ? name.replace(/:[^/]*$/, "") : basename(name));
 }

@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../../core/history/group.ts";
 import { counted, listed, minute } from "../../../../reports/html/format.ts";
-import { missedInWords } from "../../../metrics/statistics/rare.ts";
+import { missedInWords } from "../../../decide/rare.ts";
 import { WATCHED, watchedMetric } from "../../../metrics/table.ts";
 import { measureOf } from "../../../metrics/words.ts";
 import { commitName } from "../../../store/commit.ts";
@@ -41,6 +41,7 @@ export function trendFacts(trend: Trend): Text[] {
     ...causesIn(trend.slowdowns).map(causeInWords),
     ...renewalsIn(trend).map((renewal) => ["to accept the slowdown, ", withCode(renewal)]),
     ...referencesInWords(trend),
+    ...(trend.fewestSeeds && !isExcessive(trend.slowdowns) ? [missedInWords(trend.fewestSeeds)] : []),
   ];
 }
 
@@ -52,25 +53,17 @@ export function renewalsIn({ slowdowns, references = [] }: Trend): readonly stri
   return [...new Set(failing.map(({ renewal }) => renewal))];
 }
 
-/** A night that has broken a limit prints only the line that accepts the slowdown, so that the two cannot be confused. */
-function referencesInWords({ references = [], slowdowns }: Trend): Text[] {
-  return references.map(({ kind, night, file, tests, pin, isSetTonight, outside, isOfOneMachine }): Text => {
+function referencesInWords({ references = [] }: Trend): Text[] {
+  return references.map(({ kind, night, file, tests, isSetTonight, outside, isOfOneMachine }): Text => {
     const whose =
       references.length > 1 ? ` of ${tests.length === 1 ? tests[0] : counted(tests.length, "test")}` : "";
     const stored = [`the night of ${minute(night.started)}`, file && [" in ", span("code", file)]];
     return [
-      pin && "the suite names no reference, so ",
       isSetTonight
         ? [`this night only sets the reference for the limits${whose}`, file && [" in ", span("code", file)]]
-        : [
-            `the limits${whose} refer to `,
-            kind === "commit" ? [nightInWords(night), pin && " of its first stored night"] : stored,
-          ],
+        : [`the limits${whose} refer to `, kind === "commit" ? nightInWords(night) : stored],
       isOfOneMachine ? ", whose measurements hold only on the machine that has made them" : undefined,
       outside && `, and miss any change of ${listed(outside)} that no commit has made`,
-      pin && !isExcessive(slowdowns)
-        ? [". So that a lost store cannot move the reference, ", withCode(pin)]
-        : undefined,
     ];
   });
 }

@@ -23,7 +23,7 @@ export const Slowdown = z
     isAtLeast: z.boolean().exactOptional(),
     /** True if some of the earlier runs have only bounds, so that `before` is an upper bound. */
     wasAtMost: z.boolean().exactOptional(),
-    /** The reference, or the night before unless a limit is broken, and tonight. */
+    /** The reference and tonight. A stored slowdown that broke no limit begins with the night before. */
     between: z.tuple([NightName, NightName]).readonly(),
     /** True if `before` is that of the reference, so that all changes since then add up to the slowdown. */
     isCumulative: z.boolean().exactOptional(),
@@ -58,14 +58,15 @@ const Uncompared = z
 /** What the limits of some tests refer to. */
 const Reference = z
   .object({
-    /** `night` is a stored night, whose figures count if the suite names no reference and no commit can be measured. */
+    /** Only stored nights have the kind `night`, for the figures of an earlier night. */
     kind: z.enum(["commit", "file", "night"]),
     /** For a commit, `started` is the commit's own time. */
     night: NightName,
     file: z.string().exactOptional(),
     tests: z.array(z.string()).readonly(),
-    /** How to make tonight the reference, and how to name this reference if the suite does not, both in Markdown. */
+    /** How to make tonight the reference, in Markdown. */
     renewal: z.string(),
+    /** Only in stored nights whose suite named no reference: how to name this one. */
     pin: z.string().exactOptional(),
     /** True if tonight's figures are themselves the reference, so that the limits could not be broken. */
     isSetTonight: z.boolean().exactOptional(),
@@ -81,18 +82,18 @@ const TrendFields = z.object({
   /** How many of the last nights had tonight's flags, and the oldest of those nights. */
   nights: z.number(),
   since: NightName.exactOptional(),
-  /** The figures that had enough runs to show a slowdown, and the other figures that tonight has measured. */
+  /** The figures whose limits were decided, and those whose limits were not. */
   compared: z.array(CellFigure).readonly(),
   uncompared: z.array(Uncompared).readonly(),
   /** The fewest seeds with which a limit has held against a reference. */
   fewestSeeds: z.number().exactOptional(),
-  /** The runs that the night has made for its limits or a stored reference, besides its own. */
+  /** The measuring runs that the night has made, besides its own runs. */
   furtherRuns: z.number().exactOptional(),
   /** The figures whose `maxSlowdown` was not checked in some cell, or in any cell. */
   unchecked: z.array(z.enum(WATCHED)).readonly(),
   slowdowns: z.array(Slowdown).readonly(),
   references: z.array(Reference).readonly().exactOptional(),
 });
-/** What the comparison with the reference, and with the night before, has shown. */
+/** What the comparison with the reference has shown. */
 export interface Trend extends Readonly<z.infer<typeof TrendFields>> {}
 export const Trend: z.ZodType<Trend> = TrendFields;

@@ -1,7 +1,6 @@
 /** `faultline merge`: the verdict of a campaign from its shards. */
 
 import { Command } from "commander";
-import { commitsHere } from "../../../against/reference.ts";
 import { mergeShards, type OwnEvent } from "../../../campaign/merge.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
@@ -36,7 +35,7 @@ export function mergeCommand(): Command {
     .action(async (paths: readonly string[], flags: CampaignFlags) => {
       const { command, outcome } = await mergeShards(paths, {
         ...sessionOf(flags, show),
-        commits: commitsHere(flags),
+        checkouts: flags,
       });
       if (command === "hunt") printJson(finishHunt(outcome));
       else if (command === "sweep") printJson(finishSweep(outcome));

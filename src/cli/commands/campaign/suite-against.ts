@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { compareWithCommit } from "../../../against/against.ts";
 import { summaryOfOutcome } from "../../../against/outcome.ts";
-import type { Subject } from "../../../against/sides.ts";
+import type { Subject } from "../../../campaign/suite/commits/sides.ts";
 import { Repository } from "../../../checkout/repository.ts";
 import { jobsOf } from "../../../flags/limits.ts";
 import { seconds } from "../../../settings/spellings.ts";

@@ -131,17 +131,24 @@ describe("a suite", () => {
   it("links a cell that passes to a report, and fails for a slowdown beyond its limit", () => {
     const text = `name: mine\nmaxSlowdown: { latency: 50 }\nmatrices: [{ name: m, base: ${TINY}, seeds: 8 }]\n`;
     writeFileSync(join(home, "mine.yaml"), text);
-    expect(suite(["mine.yaml", "--jobs", "1"])).toMatchObject({
-      status: 0,
-      stdout: expect.stringContaining("the suite names no reference"),
+    expect(suite(["mine.yaml"])).toMatchObject({
+      status: 254,
+      stderr: expect.stringMatching(/--save-reference reference.json.*reference: reference.json/s),
     });
+    expect(suite(["mine.yaml", "--jobs", "1", "--save-reference", "reference.json"])).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining("only sets the reference"),
+    });
+    writeFileSync(join(home, "mine.yaml"), `${text}reference: reference.json\n`);
     const [first] = directories("store") as [string];
     const [, link] = /href="(runs[^"]*report\.html)"/.exec(read(first, "index.html"));
     expect(read(first, link)).toContain("<title>valid: ");
-    // The first night is made to have been a hundred times as fast.
-    const [cell] = JSON.parse(read(first, "readings.json"));
-    const latency = cell.figures.latency.map(([seed, value]) => [seed, value / 100]);
-    writeFileSync(join(home, first, "readings.json"), JSON.stringify([{ ...cell, figures: { latency } }]));
+    // The reference is made to have been a hundred times as fast.
+    const faster = (key, value) => (key === "value" ? value / 100 : value);
+    writeFileSync(
+      join(home, "reference.json"),
+      JSON.stringify(JSON.parse(read(".", "reference.json"), faster)),
+    );
     const second = suite(["mine.yaml", "--jobs", "1", "--seed", "100"]);
     expect([second.status, second.stdout]).toEqual([
       1,

@@ -5,8 +5,7 @@ import { slashed } from "../../../../cluster/files.ts";
 import { merged } from "../../../../core/plan/layers.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { commitsHere } from "../../../against/reference.ts";
-import { AS_SIDE } from "../../../against/side.ts";
+import { AS_MEASURING, AS_SIDE } from "../../../campaign/suite/commits/side.ts";
 import { afterBuild } from "../../../campaign/suite/build/fresh-build.ts";
 import { builtinSuites } from "../../../campaign/suite/builtin.ts";
 import { runSuite } from "../../../campaign/suite/campaign.ts";
@@ -121,9 +120,10 @@ export function suiteCommand(): Command {
       const chosen = campaignFlags(command, ["budget", "build", "saveReference"]);
       const session: SuiteSession = {
         ...sessionOf(chosen),
-        commits: commitsHere(chosen),
+        checkouts: chosen,
         saveReference: chosen.saveReference,
         storesNoPass: AS_SIDE in env,
+        onlyMeasures: AS_MEASURING in env,
       };
       // Each finding names its shrunk run, so the run itself is not printed.
       const notify: typeof session.notify = (event) =>

@@ -1,21 +1,13 @@
 /** Matches the tests of two forms of a suite, and writes the suite of one round for either side. */
 import { isDeepStrictEqual } from "node:util";
-import { unlessThrown } from "../../core/attempt.ts";
-import { isObject } from "../../core/history/json.ts";
-import { combinations, type PlanInput } from "../../core/plan.ts";
-import { listed } from "../../reports/html/format.ts";
-import { counterparts, doubtOf, isOption, outlinesOf } from "../campaign/suite/limits/matching.ts";
-import { canonicalJson, kindOf } from "../campaign/suite/readings.ts";
-import {
-  type Cell,
-  cellsOf,
-  choicesIn,
-  eachOnce,
-  type Matrix,
-  plansOf,
-  type Suite,
-} from "../campaign/suite/suite.ts";
-import { byPath, type Complete, type Settings } from "../settings/spellings.ts";
+import { unlessThrown } from "../../../../core/attempt.ts";
+import { isObject } from "../../../../core/history/json.ts";
+import { combinations, type PlanInput } from "../../../../core/plan.ts";
+import { listed } from "../../../../reports/html/format.ts";
+import { counterparts, doubtOf, isOption, outlinesOf } from "../limits/matching.ts";
+import { canonicalJson, kindOf } from "../readings.ts";
+import { type Cell, cellsOf, choicesIn, eachOnce, type Matrix, plansOf, type Suite } from "../suite.ts";
+import { byPath, type Complete, type Settings } from "../../../settings/spellings.ts";
 
 /** A is the commit, and B is the working tree. */
 export type SideName = "a" | "b";
@@ -74,6 +66,8 @@ export interface Batch extends Pick<Matrix, "first" | "seeds"> {
   readonly test: Test;
   /** A plan with which a hunt has failed in B. The trials then run this plan instead of hunting. */
   readonly plan?: Settings | undefined;
+  /** Set if the trials are measuring runs. The batches of one round agree in this. */
+  readonly isMeasuring?: boolean | undefined;
 }
 
 const OLD = " (before the edit)";

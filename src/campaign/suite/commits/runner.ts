@@ -1,15 +1,12 @@
 /** Lets the two checkouts take turns, and measures the time that they use. */
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { cpuSeconds } from "../../cluster/proc.ts";
-import { asTask } from "../../core/runner/tasks.ts";
-import { sumOf } from "../../core/statistics.ts";
-import { counted } from "../../reports/html/format.ts";
-import { isSimulated } from "../campaign/suite/suite.ts";
-import { Untestable } from "../checkout/scratch.ts";
-import type { Runner } from "./rounds.ts";
-import { runRound, type Side, untestable } from "./side.ts";
-import type { Round } from "./tally.ts";
+import { asTask } from "../../../../core/runner/tasks.ts";
+import { sumOf } from "../../../../core/statistics.ts";
+import { counted } from "../../../../reports/html/format.ts";
+import { isSimulated } from "../suite.ts";
+import { Untestable } from "../../../checkout/scratch.ts";
+import { type Round, runRound, type Side, untestable } from "./side.ts";
 import type { Batch, SideName } from "./tests.ts";
 
 interface Options {
@@ -18,16 +15,14 @@ interface Options {
   onProgress(line: string): void;
 }
 
-type Spent = ReturnType<Runner["spent"]>;
-
 const TRIALS_PER_THREAD = 16;
 
-export class CheckoutRunner implements Runner {
+export class CheckoutRunner {
   readonly #sides: Record<SideName, Side>;
   readonly #directory: string;
   readonly #options: Options;
-  /** What the clocks have counted before the first round, and during later builds. */
-  #excluded: Spent;
+  /** The seconds on the clock before the first round, and during later builds. */
+  #excluded = Date.now() / 1_000;
   #round = 0;
   #lastBuilt: SideName = "b";
 
@@ -36,16 +31,19 @@ export class CheckoutRunner implements Runner {
     this.#sides = sides;
     this.#directory = directory;
     this.#options = options;
-    this.#excluded = this.#clocks();
   }
 
   announce(batches: readonly Batch[]): void {
-    const trials = counted(sumOf(batches.map(({ seeds }) => seeds)), "run");
+    const trials = counted(
+      sumOf(batches.map(({ seeds }) => seeds)),
+      batches[0]?.isMeasuring ? "measuring run" : "run",
+    );
     this.#options.onProgress(
       `round ${++this.#round}: ${trials} of ${counted(batches.length, "test")} on each side`,
     );
   }
 
+  /** Runs the batches on one side, for at most so many seconds. Passes on what has run, even if it then rejects. */
   async run(
     name: SideName,
     batches: readonly Batch[],
@@ -55,7 +53,7 @@ export class CheckoutRunner implements Runner {
     const side = await this.turnTo(name, batches);
     const flags = [
       "--shrink-budget=0",
-      ...this.#jobsFlag(batches, seconds),
+      ...this.#jobsFlag(batches),
       ...(Number.isFinite(seconds) ? [`--budget=${Math.max(1, Math.ceil(seconds))}`] : []),
     ];
     const store = join(this.#directory, `${name}${this.#round}`);
@@ -83,33 +81,20 @@ export class CheckoutRunner implements Runner {
         Promise.reject(untestable(side, error)),
       );
       this.#lastBuilt = name;
-      this.#excluded = minus(this.#clocks(), before);
+      this.#excluded = Date.now() / 1_000 - before;
     }
     return side;
   }
 
   /** Each thread takes CPU-seconds to warm up in each round, so many threads would leave no CPU time for trials. */
-  #jobsFlag(batches: readonly Batch[], seconds: number): string[] {
+  #jobsFlag(batches: readonly Batch[]): string[] {
     if (this.#options.jobs !== undefined || batches.some(({ test }) => !isSimulated(test.cell))) return [];
-    const isCpuLimited = this.#round > 1 && !Number.isFinite(seconds);
-    const jobs = isCpuLimited ? 1 : Math.ceil(sumOf(batches.map(({ seeds }) => seeds)) / TRIALS_PER_THREAD);
+    const jobs = Math.ceil(sumOf(batches.map(({ seeds }) => seeds)) / TRIALS_PER_THREAD);
     return jobs < availableParallelism() ? [`--jobs=${jobs}`] : [];
   }
 
-  spent(): Spent {
-    return minus(this.#clocks(), this.#excluded);
+  /** The seconds since the first round, without the builds. */
+  spent(): number {
+    return Date.now() / 1_000 - this.#excluded;
   }
-
-  #clocks(): Spent {
-    const seconds = Date.now() / 1_000;
-    // Only Linux tells what a process's children have used.
-    return {
-      seconds,
-      cpuSeconds: cpuSeconds([process.pid]) || seconds * (this.#options.jobs ?? 1),
-    };
-  }
-}
-
-function minus(a: Spent, b: Spent): Spent {
-  return { seconds: a.seconds - b.seconds, cpuSeconds: a.cpuSeconds - b.cpuSeconds };
 }

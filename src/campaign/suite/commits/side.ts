@@ -4,21 +4,32 @@
  */
 import { rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { UsageError } from "../../core/usage-error.ts";
-import { SUITES } from "../campaign/suite/output.ts";
-import type { Suite } from "../campaign/suite/suite.ts";
-import { latest, Trial } from "../campaign/suite/trial.ts";
-import { ForeignCode } from "../checkout/changes.ts";
-import { Untestable } from "../checkout/scratch.ts";
-import { isReachable } from "../checkout/uncommitted.ts";
-import type { WorkingCopy } from "../checkout/working-copy.ts";
-import { CampaignFiles } from "../store/campaign-files.ts";
-import { regularText } from "../store/stored-json.ts";
-import type { Round } from "./tally.ts";
+import { UsageError } from "../../../../core/usage-error.ts";
+import { SUITES } from "../output.ts";
+import type { Suite } from "../suite.ts";
+import { latest, Trial } from "../trial.ts";
+import { ForeignCode } from "../../../checkout/changes.ts";
+import { Untestable } from "../../../checkout/scratch.ts";
+import { isReachable } from "../../../checkout/uncommitted.ts";
+import type { WorkingCopy } from "../../../checkout/working-copy.ts";
+import { CampaignFiles } from "../../../store/campaign-files.ts";
+import { regularText } from "../../../store/stored-json.ts";
+import type { SuiteSummary } from "../summary.ts";
 import { type Batch, type SideName, suiteOfRound } from "./tests.ts";
 
 /** Tells `faultline suite` that it is one side of a comparison. Earlier releases ignore a variable, but would refuse a flag. */
 export const AS_SIDE = "FAULTLINE_SIDE";
+/** Tells it to make measuring runs in place of the ordinary runs of its tests. */
+export const AS_MEASURING = "FAULTLINE_MEASURING";
+
+/** What one side has run in one round. Its trials and cells have the ids of their tests. */
+export interface Round {
+  readonly trials: readonly Trial[];
+  /** Missing if the round was interrupted. */
+  readonly summary?:
+    | Pick<SuiteSummary, "cells" | "declarations" | "findings" | "methods" | "tracked">
+    | undefined;
+}
 
 export interface Side {
   readonly name: SideName;
@@ -47,8 +58,9 @@ export async function runRound(side: Side, order: Order, record: (round: Round) 
   const file = own && isReachable(copy.top, own) ? own : copy.spareFile;
   rmSync(file, { force: true });
   writeFileSync(file, JSON.stringify(suite));
+  const variables = { [AS_SIDE]: name, ...(batches[0]?.isMeasuring && { [AS_MEASURING]: "1" }) };
   const failure = await copy
-    .faultline(["suite", file, `--store=${resolve(store)}`, ...flags], { [AS_SIDE]: name }, resolve(store))
+    .faultline(["suite", file, `--store=${resolve(store)}`, ...flags], variables, resolve(store))
     .then(
       () => undefined,
       (error: unknown) => ({ error }),

@@ -1,47 +1,37 @@
 /** Gives a night the figures of its reference. The commit is checked out, built and run as side A of `--against` is. */
 
 import { realpathSync, rmSync } from "node:fs";
-import { basename, join, relative } from "node:path";
-import { digestOf } from "../../cluster/digest.ts";
-import { isFile, slashed, statsOf } from "../../cluster/files.ts";
-import { unlessThrown } from "../../core/attempt.ts";
-import type { PlanInput } from "../../core/plan.ts";
-import { combinations } from "../../core/plan.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import type { Session } from "../campaign/session.ts";
-import type { SuiteDirectory } from "../campaign/suite/directory.ts";
-import {
-  type Checkout,
-  type Commits,
-  type Ran,
-  type Seeds,
-  Unavailable,
-} from "../campaign/suite/limits/commits.ts";
-import { limitsOn } from "../campaign/suite/limits/declared.ts";
-import type { NightName } from "../campaign/suite/limits/trend.ts";
-import { canonicalJson } from "../campaign/suite/readings.ts";
-import { isSimulated, parseSuite, plansOf, type Suite } from "../campaign/suite/suite.ts";
-import { layoutOf } from "../checkout/layout.ts";
-import { Repository } from "../checkout/repository.ts";
-import { Scratch } from "../checkout/scratch.ts";
-import { suiteWith } from "../flags/overrides.ts";
-import { METHODS } from "../metrics/methods.ts";
-import { buildScriptIn } from "../project/package-manager.ts";
-import { systemOf } from "../registry.ts";
-import { outsidersOf } from "../run/origins.ts";
-import { variablesOf } from "../run/outside/variables.ts";
-import { withDefaults } from "../run/resolve.ts";
-import { byPath, type Settings } from "../settings/spellings.ts";
-import { parseSettings } from "../settings/text.ts";
-import { wholeBuild } from "../store/build.ts";
-import { shortHash } from "../store/commit.ts";
-import { gitRefusalIn } from "../store/git/refusal.ts";
-import { currentSuite } from "../store/migrations/plans.ts";
-import { readText } from "../store/settings-file.ts";
+import { join, relative } from "node:path";
+import { isFile, slashed, statsOf } from "../../../../cluster/files.ts";
+import { unlessThrown } from "../../../../core/attempt.ts";
+import type { PlanInput } from "../../../../core/plan.ts";
+import { UsageError } from "../../../../core/usage-error.ts";
+import type { SuiteSession } from "../session.ts";
+import type { Trial } from "../trial.ts";
+import type { SuiteDirectory } from "../directory.ts";
+import { type Seeds, Unavailable } from "../limits/race.ts";
+import { limitsOn } from "../limits/declared.ts";
+import type { NightName } from "../limits/trend.ts";
+import { isSimulated, parseSuite, plansOf, type Suite } from "../suite.ts";
+import { layoutOf } from "../../../checkout/layout.ts";
+import { Repository } from "../../../checkout/repository.ts";
+import { Scratch } from "../../../checkout/scratch.ts";
+import { matrixWith } from "../overrides.ts";
+import type { Methods } from "../../../metrics/methods.ts";
+import { buildScriptIn } from "../../../project/package-manager.ts";
+import { systemOf } from "../../../registry.ts";
+import { outsidersOf } from "../../../run/origins.ts";
+import { withDefaults } from "../../../run/resolve.ts";
+import { byPath, type Settings } from "../../../settings/spellings.ts";
+import { parseSettings } from "../../../settings/text.ts";
+import { shortHash } from "../../../store/commit.ts";
+import { gitRefusalIn } from "../../../store/git/refusal.ts";
+import { currentSuite } from "../../../store/migrations/plans.ts";
+import { readText } from "../../../store/settings-file.ts";
 import { CheckoutRunner } from "./runner.ts";
+import type { Round } from "./side.ts";
 import { prepareSides, type Subject } from "./sides.ts";
 import { namesOfSuite } from "./suite-file.ts";
-import type { Round } from "./tally.ts";
 import {
   type Batch,
   changesFrom,
@@ -52,68 +42,46 @@ import {
   withOptionsOf,
 } from "./tests.ts";
 
-/** The words of these flags. */
-interface Flags {
-  readonly build?: string | undefined;
-  readonly allow?: readonly string[] | undefined;
+interface Ran {
+  /** They have the ids of tonight's tests. */
+  readonly trials: readonly Trial[];
+  readonly methods: Methods | undefined;
+  /** The time that the runs have taken, without the builds. */
+  readonly seconds: number;
+  /** For each test that could not run, the reason. */
+  readonly refused: ReadonlyMap<string, string>;
 }
 
-/** The commits of the repository around the working directory. */
-export function commitsHere(flags: Flags): Commits {
-  const around = (): Repository => Repository.around(".", "the suite");
-  return {
-    build: flags.build,
-    mayBuild({ kind, name, isDependency }) {
-      // `--build true` declares that nothing has to be built.
-      if (flags.build !== undefined) return flags.build !== "true";
-      const script = buildScriptIn(".");
-      // A checkout shows whether the script writes the program under test. It cannot show that for an image.
-      if (script === undefined || (kind === "program" && !isDependency)) return script !== undefined;
-      return script.includes(kind === "image" ? name.replace(/:[^/]*$/, "") : basename(name));
-    },
-    isShallow: () => unlessThrown(() => around().isShallow) ?? false,
-    tracks: (file) => unlessThrown(() => around().tracks(realpathSync(file))) ?? false,
-    mayMove(revision) {
-      const repository = unlessThrown(around);
-      const hash = repository?.commitOf(revision);
-      return hash !== undefined && !hash.startsWith(revision.toLowerCase()) && !repository?.isTag(revision);
-    },
-    open(revision, isStored, night, session) {
-      const refusal = gitRefusalIn(".");
-      if (refusal !== undefined) throw new Unavailable(refusal.why, refusal.remedy);
-      try {
-        return new ReferenceCheckout(around(), revision, isStored, night, { ...flags, session });
-      } catch (error) {
-        throw unavailable(error, revision);
-      }
-    },
-  };
+/** Nothing is checked out before the first run. Throws Unavailable. */
+export function openReference(
+  revision: string,
+  night: SuiteDirectory,
+  session: SuiteSession,
+): ReferenceCheckout {
+  if (session.checkouts === undefined)
+    throw new Unavailable(
+      `a checkout of ${revision} cannot load systems that the calling program has defined`,
+      "Put the systems into a config file, and give its path as `configFile`.",
+    );
+  const refusal = gitRefusalIn(".");
+  if (refusal !== undefined) throw new Unavailable(refusal.why, refusal.remedy);
+  try {
+    return new ReferenceCheckout(Repository.around(".", "the suite"), revision, night, session);
+  } catch (error) {
+    throw unavailable(error, revision);
+  }
 }
 
-/** The variables that shells and CI servers set anew for each command or job. */
-const PER_JOB =
-  /^(_|OLDPWD|PWD|SHLVL|TMPDIR|INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|EXECUTOR_NUMBER|(ACTIONS|BUILD|CI|GITHUB|GITLAB|JENKINS|RUN|RUNNER|SSH|npm)_.*)$/;
-
-/** A node may read any variable, so the stored figures of a commit hold only in the same environment. */
-function environmentOf(project: Session["project"]): object {
-  const read = variablesOf(project);
-  return Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !PER_JOB.test(name) || read.includes(name)),
-  );
-}
-
-class ReferenceCheckout implements Checkout {
+export class ReferenceCheckout {
   readonly name: NightName;
+  /** Whether tonight's code runs in a checkout too: on real clusters, or if a build may leave its result outside its checkout. */
+  readonly runsTonight: boolean;
   readonly #subject: Subject;
   readonly #commits: Record<SideName, string>;
   readonly #tests: ReadonlyMap<string, Test>;
   readonly #plans: readonly PlanInput[];
   readonly #directory: string;
   readonly #signal: AbortSignal;
-  /** What decides the commit's figures besides the test. Undefined if the commit has to borrow a file. */
-  readonly #context: unknown;
-  /** Whether a build may leave its result outside its checkout, where it replaces that of tonight's code. */
-  readonly #mayShareOutput: boolean;
   #scratch: Scratch | undefined;
   #prepared: Promise<{ runner: CheckoutRunner; tops: Record<SideName, string> }> | undefined;
   #hasFailed = false;
@@ -123,11 +91,11 @@ class ReferenceCheckout implements Checkout {
   constructor(
     repository: Repository,
     revision: string,
-    isStored: boolean,
     { suite, origin, path }: SuiteDirectory,
-    { build, allow = [], session }: Flags & { readonly session: Session },
+    session: SuiteSession,
   ) {
     const { project, store, jobs, signal = new AbortController().signal } = session;
+    const { build, allow = [] } = session.checkouts ?? {};
     const [a, b] = [repository.commitOf(revision), repository.commitOf("HEAD")];
     if (a === undefined || b === undefined)
       throw repository.isShallow
@@ -139,7 +107,7 @@ class ReferenceCheckout implements Checkout {
     const warn = (message: string): void => session.notify({ kind: "warning", message });
     const file = origin && unlessThrown(() => realpathSync(origin));
     // A stored night or shard is data, so it cannot have a commit built that neither tonight's history nor its file has.
-    if (!repository.isAncestor(a, b) && (isStored || !file || !readText(file).includes(revision)))
+    if (!repository.isAncestor(a, b) && (!file || !readText(file).includes(revision)))
       throw new Unavailable(
         `the reference ${revision} is no ancestor of tonight's commit, and no suite file names it`,
       );
@@ -151,8 +119,6 @@ class ReferenceCheckout implements Checkout {
     const names = isInside ? namesOfSuite(repository, { a, b }, inRepository) : [];
     const versionAt = (commit: string) => suiteAt(commit, names, this.#subject);
     const earlier = versionAt(a);
-    // The figures of the first night come from the tests as they were then, which this commit does not have.
-    if (earlier === undefined && isStored) throw new Unavailable(`commit ${shortHash(a)} lacks the suite`);
     const later = isInside ? repository.between([a], b, names).toReversed() : [];
     if (earlier === undefined && later.length === 0 && origin !== undefined)
       warn(
@@ -163,25 +129,19 @@ class ReferenceCheckout implements Checkout {
       ...later.map((commit) => () => unlessThrown(() => versionAt(commit))),
     ]);
     const systems = tests.map(({ cell }) => systemOf(cell.plan, project));
-    const { folder, flags, ownFiles } = layoutOf(this.#subject, systems, undefined);
+    const { ownFiles } = layoutOf(this.#subject, systems, undefined);
     const [lacking] = ownFiles.filter(
       (name) => isFile(join(repository.top, name)) && !repository.has(a, name),
     );
-    // Such a file may hold all the code under test, and tonight's code would then be compared with itself.
-    if (lacking !== undefined && isStored) throw new Unavailable(`commit ${shortHash(a)} has no ${lacking}`);
     if (lacking !== undefined)
       warn(`the reference has no ${lacking}, so it runs with the file of the working tree`);
-    const selecting = flags.filter((flag) => !flag.startsWith("--jobs"));
-    this.#context =
-      lacking === undefined
-        ? [a, folder, selecting, build, wholeBuild(), METHODS, environmentOf(project)]
-        : undefined;
     this.#tests = new Map(tests.map((test) => [test.cell.id, test]));
     this.#commits = { a, b };
     this.#directory = join(path, `reference-${shortHash(a)}`);
     this.#signal = signal;
     this.#plans = tests.map(({ cell }) => cell.plan);
-    this.#mayShareOutput =
+    this.runsTonight =
+      tests.some(({ cell }) => !isSimulated(cell)) ||
       build !== undefined ||
       systems.some((system) => system.build !== undefined) ||
       (buildScriptIn(".") !== undefined && outsidersOf(this.#plans, project, repository.top).length > 0);
@@ -189,36 +149,24 @@ class ReferenceCheckout implements Checkout {
     this.name = { started: repository.timeOf(a), commit };
   }
 
+  /** For a test that the commit lacks, this has the options that the commit is lent, or the doubt that rules a comparison out. */
   testOf(id: string): Test {
     return this.#tests.get(id) as Test;
   }
 
-  keyOf(id: string): string | undefined {
-    const { cell, a } = this.testOf(id);
-    if (this.#context === undefined || !isSimulated(cell)) return undefined;
-    const settings = byPath([a.base, combinations(a.vary)[0]?.settings ?? {}]);
-    return digestOf(canonicalJson([this.#context, settings]), 24);
-  }
-
-  get runsTonight(): boolean {
-    return this.#prepared !== undefined && this.#needsBothSides;
-  }
-
-  get #needsBothSides(): boolean {
-    return this.#mayShareOutput || [...this.#tests.values()].some(({ cell }) => !isSimulated(cell));
-  }
-
+  /** Side A is the commit, and B is tonight's code. Rejects with Unavailable. */
   async run(side: SideName, wanted: readonly Seeds[], seconds: number): Promise<Ran> {
     try {
       this.#prepared ??= this.#prepare();
       const { runner, tops } = await this.#prepared;
       const batches = wanted.map(
-        ({ test, ...seeds }): Batch => ({
+        ({ contest, ...seeds }): Batch => ({
           ...seeds,
-          test: relocated(this.testOf(test), tops, this.#subject.repository.top),
+          isMeasuring: true,
+          test: relocated(this.testOf(contest.cell.id), tops, this.#subject.repository.top),
         }),
       );
-      const began = runner.spent().seconds;
+      const began = runner.spent();
       let round: Round = { trials: [] };
       runner.announce(batches);
       await runner.run(side, batches, seconds, (ran) => {
@@ -235,13 +183,14 @@ class ReferenceCheckout implements Checkout {
         trials,
         methods: summary?.methods,
         refused: new Map(refused),
-        seconds: runner.spent().seconds - began,
+        seconds: runner.spent() - began,
       };
     } catch (error) {
       throw unavailable(error, this.#subject.revision);
     }
   }
 
+  /** Whether the file was written after the commit was checked out. */
   hasWritten(file: string): boolean {
     return (statsOf(file)?.ctimeMs ?? 0) >= this.#checkedOutAt;
   }
@@ -267,7 +216,7 @@ class ReferenceCheckout implements Checkout {
     this.#checkedOutAt = Date.now();
     this.#scratch = new Scratch(this.#subject.repository.top, this.#signal, Infinity);
     const subject = { ...this.#subject, plans: this.#plans };
-    const sides = await prepareSides(subject, this.#commits, this.#scratch, this.#needsBothSides);
+    const sides = await prepareSides(subject, this.#commits, this.#scratch, this.runsTonight);
     const doubt = sides.a.copy.doubtOfIsolation();
     if (doubt !== undefined) subject.warn(`not checked for the reference: ${doubt}`);
     const runner = new CheckoutRunner(sides, this.#directory, { ...this.#subject, onProgress() {} });
@@ -327,7 +276,7 @@ function oldestVersions({ suite, project }: Subject, versions: readonly (() => S
 function suiteAt(
   commit: string,
   names: readonly string[],
-  { repository, suite, project, warn }: Subject,
+  { repository, suite }: Subject,
 ): Suite | undefined {
   const [name = "", former] = [names[0], names.find((each) => repository.has(commit, each))];
   const text = former && repository.textOf(commit, former);
@@ -345,10 +294,9 @@ function suiteAt(
     ]),
   );
   const base = byPath([earlier.base, changesFrom(own.base, suite.base)]) as Suite["base"];
-  const matrices = earlier.matrices.flatMap((matrix) => {
+  const matrices = earlier.matrices.map((matrix) => {
     const settings: Settings = sets.get(matrix.name) ?? Object.assign({}, ...sets.values());
-    const set = Object.entries(settings).map(([path, value]) => `${path}=${JSON.stringify(value)}`);
-    return suiteWith({ ...earlier, base, matrices: [matrix] }, { set }, { project, warn }).matrices;
+    return matrixWith(matrix, settings as Suite["base"]);
   });
   const version = { ...earlier, base, matrices };
   // An invalid test is an error of this version, and not of the tests that are matched with it.

@@ -1,12 +1,12 @@
 /** Finds a suite's file in earlier commits, also after the file was renamed. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { unlessThrown } from "../../core/attempt.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { listed } from "../../reports/html/format.ts";
-import type { Repository } from "../checkout/repository.ts";
-import { parseSettings } from "../settings/text.ts";
-import { readText } from "../store/settings-file.ts";
+import { unlessThrown } from "../../../../core/attempt.ts";
+import { UsageError } from "../../../../core/usage-error.ts";
+import { listed } from "../../../../reports/html/format.ts";
+import type { Repository } from "../../../checkout/repository.ts";
+import { parseSettings } from "../../../settings/text.ts";
+import { readText } from "../../../store/settings-file.ts";
 import type { SideName } from "./tests.ts";
 
 /**

@@ -52,7 +52,7 @@ it.each<[string, Store, Store, RegExp, object?]>([
     /^not worse: B is slower/,
     { maxSlowdown: { failover: 60 } },
   ],
-  ["a failover that never ends", usual, () => ({ figures: { latency: 5 } }), /^cannot tell: .*only in 0 of/],
+  ["a failover that never ends", usual, () => ({ figures: { latency: 5 } }), /^cannot tell: No run of B has/],
   ["a new bug", usual, losing(0.1), /^worse: .*"set: lost" is new/],
   ["a rare bug that both have", losing(0.02), losing(0.02), /^not worse/],
   ["a new bug with the name of an old one", losing(0.5, 0), losing(0.5, 0.3), /^worse: .*set: lost/],
@@ -98,12 +98,19 @@ it("decides a small suite within a budget that allows only one round", async () 
   ]);
 });
 
-it("adds no seeds if many tests go exactly alike on both sides", async () => {
-  const steady: Store = () => ({ figures: { latency: 5 } });
-  const many = { matrices: Array.from({ length: 36 }, (_, i) => ({ name: `m${i}` })) };
-  expect(await answersOf(1, steady, steady, many)).toEqual([
-    { text: expect.stringMatching(/^not worse/), cpuSeconds: expect.closeTo(24.4) },
-  ]);
+it("measures a real cluster only with its own seeds, unless those leave a doubt", async () => {
+  const real = { name: "real", base: { place: "processes" }, seeds: 2 };
+  const suite = parseSuite({ name: "s", matrices: [{ name: "one" }, real] }, "test");
+  const measuringRuns = async (latency: number) => {
+    const { course } = await compareDrawn(suite, (side, test) => ({
+      figures: { latency: side === "b" && test === "real" ? latency : 5 },
+      cpuSeconds: 0.2,
+    }));
+    return course.done.b.flatMap(({ trials }) =>
+      trials.filter((each) => each.cell === "real" && each.isMeasuring),
+    ).length;
+  };
+  expect([await measuringRuns(5), await measuringRuns(15)]).toEqual([2, 10]);
 });
 
 async function headlineAfter(
@@ -112,27 +119,24 @@ async function headlineAfter(
   draw: (side: string, test: string) => object,
 ) {
   const [earlier, suite] = [before, after].map((matrices) => parseSuite({ name: "s", matrices }, "test"));
-  const { rounds } = await compareDrawn(
+  const { course } = await compareDrawn(
     suite,
     (...at) => ({ ...draw(at[0], at[1]), cpuSeconds: 0.2 }),
     undefined,
     earlier,
   );
-  const { sections, scope } = rounds.compare([]);
+  const { sections, scope } = course.compare([]);
   const compared = comparison("suites", "a", "b", sections, scope);
-  return summaryOfComparison({ ...compared, newFailingTests: rounds.newFailingTests([]) }).headline;
+  return summaryOfComparison({ ...compared, newFailingTests: course.newFailingTests([]) }).headline;
 }
 
 it.each([
-  ["new", /failover time rises from 1(\.0+)? s to 3(\.0+)? s/],
+  ["new", /failover time in "new" rises from 1(\.0+)? s to 3(\.0+)? s/],
   ["old", /failover time in "old" rises from 1(\.0+)? s to 3(\.0+)? s/],
-])(
-  "averages no replaced test into the working tree's figure, if the %s test is slower",
-  async (slow, words) => {
-    const draw = (side, test) => ({ figures: { failover: side === "b" && test === slow ? 3 : 1 } });
-    expect(await headlineAfter([{ name: "old" }], [{ name: "new", base: { rate: 6 } }], draw)).toMatch(words);
-  },
-);
+])("tells a replaced test from the test that replaces it, if the %s test is slower", async (slow, words) => {
+  const draw = (side, test) => ({ figures: { failover: side === "b" && test === slow ? 3 : 1 } });
+  expect(await headlineAfter([{ name: "old" }], [{ name: "new", base: { rate: 6 } }], draw)).toMatch(words);
+});
 
 it("says in the headline that a new test fails on both sides", async () => {
   const draw = (_, test) => (test === "one" ? { figures: { latency: 5 } } : LOST);
