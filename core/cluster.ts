@@ -181,19 +181,15 @@ export interface NodeObserver {
   readonly proof: string | undefined;
   /** True if that command has failed. */
   readonly isDenied: boolean;
-  /** The start has completed. Only `nodes` can stall, if they are given. The start should have ended the processes of `ended`. */
-  begin(nodes: readonly NodeId[] | undefined, ended: readonly NodeId[]): void;
+  /** The start has completed. Only the stalls of the `victims` matter. The start should have ended the processes of `ended`. */
+  begin(victims: readonly NodeId[], ended: readonly NodeId[]): void;
   /**
    * The connections that have broken although no other command explains that. `after` is the time since the start
    * completed. A break `isPrompt` if the fault has just tried to end the process of that node.
    */
   breaks(): readonly { readonly node: NodeId; readonly after: Nanos; readonly isPrompt: boolean }[];
-  /** Whether the node has refused connections ever since a time before the fault. */
-  wasDown(node: NodeId): boolean;
-  /** How each node has stood still since the onset of the fault. */
+  /** How each victim has stood still throughout the second half of the fault. */
   stalls(): ReadonlyMap<NodeId, "silent" | "refusing" | "unready">;
-  /** After the heal: whether the node accepts connections at once, as a process does that has run all the time. */
-  reopens(node: NodeId): Promise<boolean>;
   /** Takes a last look before the heal. It sends readiness probes only to the nodes that are `probed`. */
   conclude(probed: readonly NodeId[]): Promise<void>;
   close(): void;

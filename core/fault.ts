@@ -8,6 +8,7 @@ import type { Ability, Cluster, Events } from "./cluster.ts";
 import type { OpGenerator } from "./generator/generator.ts";
 import type { FaultEffect } from "./history/declared.ts";
 import type { Json, Nanos, NodeId, Op, Signature } from "./history/op.ts";
+import type { ProbeRecord } from "./history/probe-records.ts";
 import type { ServiceNodes } from "./plan/services.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
@@ -38,6 +39,12 @@ export interface Calls extends Events {
    * @hidden
    */
   readonly history?: readonly Op[];
+  /**
+   * The probes so far, if the run has any.
+   *
+   * @hidden
+   */
+  readonly probes?: readonly ProbeRecord[] | undefined;
   /**
    * True from the end of a random load until the next one begins.
    *
@@ -136,6 +143,12 @@ export interface Fault {
    * @hidden
    */
   readonly isConfirmedAtHeal?: boolean;
+  /**
+   * True if that heal may need probes in order to see the effect, so a run with this fault sends them.
+   *
+   * @hidden
+   */
+  readonly isConfirmedByProbes?: boolean;
   /**
    * What the fault does, and nothing else. A majority must go on serving only beside faults that are `"down"`, `"paused"`
    * or `"cut"`. Callers get time to end their backoff after a long fault, unless it is `"degraded"`. So a fault that

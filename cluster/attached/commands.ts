@@ -34,6 +34,11 @@ export function confirmationOf(fault: string): string {
   return `confirm-${fault}`;
 }
 
+/** Whether the user has given that command. With a heal of its own, a command of that name is a fault instead. */
+export function isConfirmed(fault: string, commands: CommandsByName): boolean {
+  return confirmationOf(fault) in commands && !(healOf(confirmationOf(fault)) in commands);
+}
+
 /** The faults that commands of these names inject. A command that has a heal of its own is a fault, whatever its name. */
 export function faultsOf(names: readonly string[]): string[] {
   const confirmations = names.filter(

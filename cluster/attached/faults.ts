@@ -5,7 +5,7 @@ import type { Json, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Attached } from "./attachment.ts";
-import { confirmationOf, filled, healOf, type NodeVariables, scopeOf } from "./commands.ts";
+import { confirmationOf, filled, healOf, isConfirmed, type NodeVariables, scopeOf } from "./commands.ts";
 import { type Observed, Observer } from "./observer.ts";
 import type { Labelled, Order, Reply } from "./reap.ts";
 import type { ReaperHandle } from "./reaper-handle.ts";
@@ -204,12 +204,7 @@ export class CommandFaults implements Commands {
     const { name = "", node, peer } = this.#injected.get(label) ?? {};
     const waiting = this.#observersOf(name).filter(({ proof }) => proof === undefined);
     const check = this.#labelled(confirmationOf(name), node, peer);
-    if (
-      check === undefined ||
-      waiting.length === 0 ||
-      healOf(confirmationOf(name)) in this.#attached.commands
-    )
-      return;
+    if (check === undefined || waiting.length === 0 || !isConfirmed(name, this.#attached.commands)) return;
     const [failure] = await this.#reaper.send({ kind: "confirm", check });
     for (const observer of waiting) observer.noteCheck(check.label, failure === undefined);
   }

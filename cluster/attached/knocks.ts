@@ -20,16 +20,6 @@ const SLOWNESS = 4;
 
 type Outcome = "answered" | "silent" | "broken";
 
-/** Whether the endpoint accepts a connection and keeps it. A forwarder accepts one even if its process has ended. */
-export async function keepsConnection({ host, port }: Pick<Target, "host" | "port">): Promise<boolean> {
-  const socket = net.connect({ host, port }).on("error", () => {});
-  socket.resume();
-  await sleep(HOLD_MS);
-  const isOpen = socket.readyState === "open" && !socket.readableEnded;
-  socket.destroy();
-  return isOpen;
-}
-
 export class Knocks {
   /** When a connection broke although the one before it had not, by `performance.now`. */
   readonly breaks: number[] = [];

@@ -3,8 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeObserver } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { onsetOf } from "../../core/timeline/confirmation.ts";
-import { Knocks, keepsConnection } from "./knocks.ts";
+import { Knocks } from "./knocks.ts";
 import type { Target } from "./targets.ts";
 
 /** A node does not serve if so many probes fail in a row, or if none succeeds within that time. */
@@ -17,8 +16,6 @@ const PROBE_PAUSE_MS = 1_000;
 const ENDING_MS = 1_000;
 /** These commands leave the process alive. */
 const SPARING: readonly string[] = ["pause", "partition"];
-/** So many connections are tried, one after the other, to see whether a heal has reopened a node. */
-const REOPENINGS = 3;
 
 /** A time of `performance.now` in which the fault tried to end the process of a node, or of any node. */
 interface Attempt {
@@ -91,9 +88,9 @@ export class Observer implements NodeObserver {
     else this.isDenied = true;
   }
 
-  begin(nodes: readonly NodeId[] | undefined, ended: readonly NodeId[]): void {
+  begin(victims: readonly NodeId[], ended: readonly NodeId[]): void {
     this.#injectedAt = performance.now();
-    this.#victims = nodes ?? this.#victims;
+    this.#victims = victims;
     for (const node of ended) this.#attempts.push({ node, from: this.#armedAt, until: this.#injectedAt });
     void this.#keepProbing();
   }
@@ -110,26 +107,15 @@ export class Observer implements NodeObserver {
     );
   }
 
-  wasDown(node: NodeId): boolean {
-    return (this.#knocks.get(node)?.refusingSince ?? Infinity) < this.#armedAt;
-  }
-
   stalls(): ReturnType<NodeObserver["stalls"]> {
-    const onset = onsetOf(this.#injectedAt, this.#concludedAt ?? performance.now());
+    const half = (this.#injectedAt + (this.#concludedAt ?? performance.now())) / 2;
     const stalls = new Map<NodeId, "silent" | "refusing" | "unready">();
     for (const [node, { silentSince = Infinity, refusingSince = Infinity, breaks }] of this.#ofVictims())
-      if (silentSince <= onset) stalls.set(node, "silent");
-      else if (refusingSince <= onset && breaks.includes(refusingSince)) stalls.set(node, "refusing");
-      else if (this.#unready.has(node) && (this.#readyAt.get(node) ?? Infinity) <= onset)
+      if (silentSince <= half) stalls.set(node, "silent");
+      else if (refusingSince <= half && breaks.includes(refusingSince)) stalls.set(node, "refusing");
+      else if (this.#unready.has(node) && (this.#readyAt.get(node) ?? Infinity) <= half)
         stalls.set(node, "unready");
     return stalls;
-  }
-
-  async reopens(node: NodeId): Promise<boolean> {
-    const target = this.#observed.targets.get(node);
-    for (let attempt = 0; target !== undefined && attempt < REOPENINGS; attempt++)
-      if (await keepsConnection(target)) return true;
-    return false;
   }
 
   async conclude(probed: readonly NodeId[]): Promise<void> {

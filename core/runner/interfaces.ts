@@ -48,6 +48,8 @@ export interface ProberSetup extends Pick<ProberCalls<unknown>, "open"> {
   /** Whether the probes go on until every node is back after the last heal, and not only until the last outage has ended. */
   readonly awaitsRecovery: boolean;
   readonly networkFaults: readonly string[];
+  /** True if the plan has not asked for probes. They then count towards its rate, and wait for no outage to end. */
+  readonly onlyConfirms?: boolean;
 }
 
 /** The checker in whose name a defect in a function of a definition is reported. */

@@ -15,7 +15,7 @@ import type { Step } from "../script/steps.ts";
 
 /** Why an injection is unconfirmed, with the remedy. */
 export const NO_SIGN =
-  "its command exited with 0, but no node or request showed an effect that set the fault apart from the rest of the run; correct the command, or add a command confirm-NAME, such as confirm-partition, that checks the effect";
+  "its command exited with 0, but no victim was seen to stop serving, apart from what other faults may explain; correct the command, or add a command confirm-NAME, such as confirm-partition, that checks the effect";
 
 /** The steps of a script by roles or of a schedule, and what became of them. */
 interface Steps {

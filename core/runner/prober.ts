@@ -81,6 +81,12 @@ export class Prober {
     return this.#records;
   }
 
+  /** The probes per second that count towards the plan's rate. It is known once the prober has started. */
+  get shareOfRate(): number {
+    const { onlyConfirms, interval } = this.#setup;
+    return onlyConfirms ? (this.#setup.probes().length * this.#around.nodes.length * SECOND) / interval : 0;
+  }
+
   /** Resolves once each kind has been served and each node has shown whether it serves, or else after the `limit`. */
   async start(limit: Nanos): Promise<void> {
     const began = this.#now;
@@ -117,7 +123,7 @@ export class Prober {
     const nemesis = this.#nemesis.filter(({ type }, i, all) => type !== "invoke" || i < all.length - 1);
     const faults = this.#faultsIn(nemesis);
     const isCalm = !faults.some(({ isOpen }) => isOpen);
-    const mayWait = isCalm || this.#hasServedSince(nemesis.at(-1)?.time ?? 0);
+    const mayWait = !this.#setup.onlyConfirms && (isCalm || this.#hasServedSince(nemesis.at(-1)?.time ?? 0));
     const deadline = mayWait ? (this.#waitingSince ?? this.#now) + LONGEST_WAIT : 0;
     await this.#waitWhile(() => this.#now < deadline && this.#isRecovering(faults));
     this.#endsFrom = this.#now;

@@ -16,6 +16,7 @@ import {
 } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import { isFaultlessRace } from "../plan/case.ts";
+import type { Plan } from "../plan.ts";
 import type { FaultSummary } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { Lookups } from "../script/lookups.ts";
@@ -51,7 +52,7 @@ export class Recording<Api> {
   readonly ownership: Ownership;
   readonly calls: CallEvents;
   readonly lookups: Lookups;
-  /** Undefined unless the run measures outages. */
+  /** Undefined unless the run measures outages, or confirms faults by probes. */
   readonly prober: Prober | undefined;
   /** The nodes that clients connect to. */
   readonly nodes: readonly NodeId[];
@@ -112,6 +113,7 @@ export class Recording<Api> {
       },
     });
     this.prober = test.prober && this.#proberOf(test.prober);
+    calls.probes = this.prober?.records;
   }
 
   #proberOf(setup: ProberSetup): Prober {
@@ -140,6 +142,12 @@ export class Recording<Api> {
     if (plan.clientFailover !== true && workload.hasStatelessClients !== true) return;
     if (faults.some((fault) => f === `heal-${fault.name}` && isPowerLoss(fault)))
       this.driver.replaceIdleClients(Object.keys(fields(fields(value).back ?? null)));
+  }
+
+  /** The plan with the rate that the probes leave to its load. */
+  besideProbes(plan: Plan): Plan {
+    const share = this.prober?.shareOfRate ?? 0;
+    return plan.rate === 0 || share === 0 ? plan : { ...plan, rate: plan.rate - share };
   }
 
   /** The current time on the history's clock. */

@@ -1,9 +1,8 @@
 /** The panel "Faults": what was injected, the evidence that it took effect, and how long service was interrupted. */
 
-import type { FaultSpan } from "../../core/history/fault-spans.ts";
+import { type FaultSpan, isUnconfirmed } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { type FaultSummary, injectionsOf, type NodeEnd } from "../../core/result.ts";
-import { unconfirmedIn } from "../../core/timeline/confirmation.ts";
 import { gapsIn, outagesByFaults, recoveriesIn, type Wait } from "../../core/timeline/gaps.ts";
 import { describeSpan, faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -74,14 +73,13 @@ function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | un
   const { probes } = history.columns;
   const injected = spans.filter(({ refused }) => refused === undefined).sort((a, b) => a.from - b.from);
   const columns = probes ? [outagesByFaults(gapsIn(probes), injected), recoveriesIn(probes, injected)] : [];
-  const unconfirmed = unconfirmedIn(history, spans);
   const costsOf = (span: FaultSpan): Html[] =>
     columns.map((all) => html`<td class="num">${describeWait(all.find(({ fault }) => fault === span))}</td>`);
   const rows = spans
     .slice(0, MOST_ROWS)
     .map(
       (span) =>
-        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${unconfirmed.has(span.index) ? "unconfirmed" : (span.hits ?? "")}</td>${costsOf(span)}</tr>`,
+        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${isUnconfirmed(span) ? "unconfirmed" : (span.hits ?? "")}</td>${costsOf(span)}</tr>`,
     );
   const numbers = ["Effects", ...(probes ? ["Outage", "Recovery"] : [])].map((name) => ({ numbers: name }));
   return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">${probes ? OF_PROBES : WITHOUT_PROBES}</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;

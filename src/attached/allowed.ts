@@ -1,5 +1,11 @@
 /** The built-in workloads and faults that may run on a cluster with other users. Whatever is not listed is refused. */
-import { type CommandsByName, faultsOf, healOf, scopeOf } from "../../cluster/attached/commands.ts";
+import {
+  type CommandsByName,
+  faultsOf,
+  healOf,
+  isConfirmed,
+  scopeOf,
+} from "../../cluster/attached/commands.ts";
 import { type Admin, REQUESTS } from "../../cluster/attached/operator.ts";
 import { type Fault, type FaultEffect, haltsNodes, takesShape } from "../../core/fault.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
@@ -140,7 +146,13 @@ export function onEvidence(fault: Fault, commands: CommandsByName, isOwn: boolea
   );
   // A fault that only cuts links has the effect of that command. A hunt halts its victims for only a part of its time.
   const command = own.length === 1 && own[0] === "partition" ? "partition" : name;
-  return confirmed(fault, { commands: own, effect: effect ?? EFFECTS_OF_COMMANDS.get(command) });
+  // A project's own fault need not run any command.
+  const hasConfirmation = !isOwn && own.every((each) => isConfirmed(each, commands));
+  return confirmed(fault, {
+    commands: own,
+    effect: effect ?? EFFECTS_OF_COMMANDS.get(command),
+    hasConfirmation,
+  });
 }
 
 /** The names of the commands that a fault may run, without their heals. A project's own fault may run any. */

@@ -118,6 +118,9 @@ describe("etcd, with TLS and a user who may use one prefix", () => {
       `run ${ETCD} ${LOAD} -d 8 -f kill,slowdown --target one --fault-interval 3 -y`,
     );
     expect([status, result.vacuous, others()]).toEqual([0, false, before]);
+    // A probe outside the prefix would be refused.
+    expect(servers.sh(`grep '"ok":true' store/latest/probes.jsonl | grep -c refused || true`)).toBe("0");
+    expect(servers.sh(`grep '"ok":true' store/latest/probes.jsonl`)).toMatch(/"write".*"read"/s);
   });
 
   it("does not take the writes of others for gaps among its revisions", async () => {

@@ -137,6 +137,32 @@ describe("what may run", () => {
     );
   });
 
+  it("includes probes only for a command that has no confirmation", () => {
+    const proberOf = (input: PlanInput, commands: Attachment["commands"]) => {
+      const { plan, project } = onEtcd(input, commands);
+      return assemble(plan, project).prober;
+    };
+    const kill = { kill: "k {{ host }}" };
+    expect(proberOf({}, kill)?.onlyConfirms).toBe(true);
+    expect(proberOf({}, { ...kill, "confirm-kill": "c" })).toBeUndefined();
+    expect(proberOf({ faults: ["reset"] }, kill)).toBeUndefined();
+    expect(proberOf({ probeInterval: 0.1 }, kill)?.onlyConfirms).toBeUndefined();
+  });
+
+  it("includes no probe that changes the data of a script", () => {
+    const attached = { endpoints, commands: { kill: "k {{ host }}" } };
+    const project = projectOf(
+      { systems: [defineSystem({ name: "kv", attached, clients: { counter } })] },
+      "",
+    );
+    const kindsOf = (input: PlanInput) =>
+      assemble(resolve(input, project), project)
+        .prober?.probes()
+        .map(({ f }) => f);
+    expect(kindsOf({})).toEqual(["add", "read"]);
+    expect(kindsOf({ script: [{ f: "add" }, { fault: "kill" }] })).toEqual(["read"]);
+  });
+
   it("injects nothing without consent", async () => {
     const { plan, project } = onEtcd({}, { kill: "k" });
     await expect(runInMemory(plan, project)).rejects.toThrow(/--yes/);

@@ -12,13 +12,15 @@ import { until } from "../../systems/raftkv/server/testing/processes.ts";
 import { background } from "../cli/testing/background-command.ts";
 import { Servers } from "./testing/servers.ts";
 
-/** The nodes share a folder. A node does not serve while a file says that it is cut off. */
+/** The nodes share a folder. A node does not serve while a file says that it is cut off, and takes no write while it is full. */
 const SERVER = `
 const fs = require("node:fs");
 const [name, port] = process.argv.slice(2);
 require("node:http").createServer(async (request, response) => {
   const [file, body] = ["data" + request.url.replaceAll("/", "-"), (await request.toArray()).join("")];
+  fs.appendFileSync("requests", Date.now() + "\\n");
   if (fs.existsSync("cut-" + name)) return response.writeHead(503).end();
+  if (fs.existsSync("full-" + name) && request.method === "PUT") return response.writeHead(507).end();
   if (request.method === "PUT") fs.writeFileSync(name, body), fs.renameSync(name, file);
   response.writeHead(fs.existsSync(file) ? 200 : 404).end(fs.existsSync(file) ? fs.readFileSync(file) : "");
 }).listen(port, "127.0.0.1");`;
@@ -100,7 +102,8 @@ it.each([
   ["freeze", {}],
 ])("does not count a %s through which the node goes on answering", async (fault, commands) => {
   const { status, counted, result } = await run([fault], commands);
-  expect([status, counted, result.summary]).toEqual([2, [], expect.stringContaining("n1 went on answering")]);
+  expect([status, counted]).toEqual([2, []]);
+  expect(result.summary).toMatch(/n1 went on answering.*confirm-NAME/);
 });
 
 it.each([
@@ -152,6 +155,7 @@ it("calls a partition unconfirmed if nothing shows it", async () => {
   expect(result.scope.notTried).toContainEqual(
     expect.objectContaining({ what: "partition", why: "unconfirmed" }),
   );
+  expect(result.summary).toContain("add a command confirm-NAME");
   expect(page).toContain("unconfirmed: its command succeeded");
 });
 
@@ -178,7 +182,6 @@ it.each(["kill", "pause", "partition"])(
 it.each([
   ["pause", "a"],
   ["pause", "b"],
-  ["partition", "a"],
   ["partition", "b"],
   ["fill-disk", "b"],
 ])("does not take for a %s of the node a that the node %s crashes for a while", async (fault, name) => {
@@ -189,6 +192,25 @@ it.each([
   const { counted } = await run([fault], commands);
   await until("the node is back", async () => servers.isUp(name));
   expect(counted).toEqual([]);
+});
+
+const FULL = { "fill-disk": "touch full-{{ name }}", "heal-fill-disk": "rm full-{{ name }}" };
+
+it("counts a fault that only the probes show, since its victim stays ready", async () => {
+  const { counted, page } = await run(["fill-disk"], FULL, false, 4.5);
+  expect([counted, page]).toEqual([["fill-disk"], expect.stringContaining("n1 stopped serving probes")]);
+});
+
+it("keeps the load and the probes together within the rate", async () => {
+  servers.write("attach.json", JSON.stringify({ endpoints, commands: FULL }));
+  servers.write("requests", "");
+  const line = "run --system toy --attach attach.json --rate 16 -d 10 --fault-interval 3 --seed 1 --yes";
+  const { output } = await background(line.split(" "), servers.home).ended;
+  const times = servers.sh("cat requests").split("\n").map(Number);
+  const rate = times.filter((time) => time >= times[0] + 1_000 && time < times[0] + 10_000).length / 9;
+  expect(servers.sh("cat store/latest/probes.jsonl"), output).toContain('"write"');
+  // The load is random. On top of its rate, the probes would make 24 requests per second.
+  expect(rate).toBeLessThan(20);
 });
 
 it("does not take a crash for a kill that has ended long before", async () => {

@@ -72,7 +72,7 @@ import { FaultTable } from "./fault-table.ts";
 import { requireCalls } from "./guards/call-guards.ts";
 import { requireEvents, requireFaults, requireValues, requireVersions } from "./guards.ts";
 import { idleStepFields } from "./idle-fields.ts";
-import { probeCallsOf, proberOf } from "./prober.ts";
+import { confirmingProberOf, probeCallsOf, proberOf } from "./prober.ts";
 import { alterationsOf, ESTIMATED_CPU, ignoredField, remarksOn, withAlteration } from "./remarks.ts";
 import { withSerialRuns } from "./serial-runs.ts";
 import { scopeOfStore, storeOf } from "./stores.ts";
@@ -83,7 +83,7 @@ export const everyRun: readonly Checker[] = [stats, liveness];
 
 const NO_SILENCE: Omission = {
   what: "silence between the operations of the load",
-  why: "the probes that measure outages never pause",
+  why: "the probes never pause",
 };
 
 const NO_PROPERTY: Omissions = {
@@ -155,7 +155,12 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   if (system.services !== undefined)
     for (const { definition, plan: own } of services) definition.check?.(own, optionsOf(definition, own));
   const workload = createWorkload(factory, plan, registry, services);
-  const prober = proberOf(plan, system, factory, workload);
+  const prober =
+    proberOf(plan, system, factory, workload) ??
+    confirmingProberOf(plan, system, probeCallsOf(workload, factory), {
+      faults,
+      nodes: entryOf(services).nodes.length,
+    });
   const withoutClients = services.filter((each) => each !== entryOf(services)).flatMap(({ nodes }) => nodes);
   ignored.push(
     ...requireCalls(plan, workload, { withoutClients, takesBytes: clientOf(factory) === "etcd" }),

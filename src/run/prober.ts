@@ -1,9 +1,12 @@
 /** Whether a plan has probes, which calls they are, and how often they are sent. */
+import type { Fault } from "../../core/fault.ts";
 import type { Signature } from "../../core/history/op.ts";
 import { isProbed } from "../../core/plan/measured.ts";
 import type { Plan } from "../../core/plan.ts";
+import { isOpenLoop } from "../../core/runner/arrivals.ts";
 import type { ProberSetup } from "../../core/runner/interfaces.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { playOf } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Probe, ProberCalls, Workload, WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
@@ -13,6 +16,10 @@ import { clientOf } from "../registry.ts";
 const USUAL_INTERVAL = 0.1;
 /** A SQL client needs a connection for each probe that hangs, and a stock database takes only about 100 connections. */
 const MOST_HANGING_PER_KIND = 10;
+/** Probes that only confirm faults have at least this interval, and take at most this share of the plan's rate. */
+const CONFIRMING = { interval: 0.5, share: 1 / 2 };
+/** A write and a read. */
+const MOST_KINDS = 2;
 
 /** In seconds, if the plan has probes. */
 export function probeIntervalOf({ probeInterval, timeout }: Plan, { clients }: SystemDefinition): number {
@@ -45,7 +52,35 @@ function writeAndRead(probes: readonly Probe[]): Probe[] {
   return [false, true].flatMap((isRead) => probes.find((probe) => probe.isRead === isRead) ?? []);
 }
 
-/** Undefined if the plan has no probes. Throws UsageError. */
+/**
+ * The probes of a plan that has asked for none, if one of its faults needs them. They go to somebody's real cluster, so they
+ * stay within the plan's rate. A steady load needs that whole rate, and probes end with a run's first round, so such plans
+ * get none.
+ */
+export function confirmingProberOf(
+  plan: Plan,
+  system: SystemDefinition,
+  calls: ReturnType<typeof probeCallsOf>,
+  { faults, nodes }: { readonly faults: readonly Fault[]; readonly nodes: number },
+): ProberSetup | undefined {
+  if (calls === undefined || !faults.some(({ isConfirmedByProbes }) => isConfirmedByProbes)) return undefined;
+  if (isOpenLoop(plan) || (plan.roundsPerBoot ?? 1) > 1) return undefined;
+  const withinRate = plan.rate === 0 ? 0 : (MOST_KINDS * nodes) / (CONFIRMING.share * plan.rate);
+  const interval = Math.max(CONFIRMING.interval, probeIntervalOf(plan, system), withinRate);
+  // A script may expect exact results, so no probe may change its data.
+  const mayWrite = playOf(plan).kind === "load" || calls.open !== undefined;
+  return {
+    ...calls,
+    probes: () =>
+      calls.probes().filter(({ isRead, spareKey }) => mayWrite || isRead || spareKey !== undefined),
+    interval: Math.round(interval * SECOND),
+    awaitsRecovery: false,
+    networkFaults: plan.networkFaults ?? [],
+    onlyConfirms: true,
+  };
+}
+
+/** Undefined if the plan does not ask for probes. Throws UsageError. */
 export function proberOf(
   plan: Plan,
   system: SystemDefinition,

@@ -2,6 +2,7 @@
 import type { ClusterEvent } from "../../cluster.ts";
 import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Calls } from "../../fault.ts";
 import type { Nanos, Op, Process } from "../../history/op.ts";
+import type { ProbeRecord } from "../../history/probe-records.ts";
 
 interface Subscription {
   readonly kinds: readonly string[];
@@ -12,6 +13,7 @@ export class CallEvents implements Calls {
   readonly kinds = [CALL_BEGUN, CALL_ACKNOWLEDGED];
   readonly latencies = new Map<string, Nanos>();
   readonly history: readonly Op[];
+  probes: readonly ProbeRecord[] | undefined;
   isLoadOver = false;
   readonly #begun = new Map<Process, Nanos>();
   readonly #subscriptions = new Set<Subscription>();

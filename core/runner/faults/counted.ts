@@ -6,13 +6,13 @@ import {
   type FaultSpan,
   faultSpans,
   fields,
+  isUnconfirmed,
   strings,
   tookEffect,
 } from "../../history/fault-spans.ts";
 import { groupBy } from "../../history/group.ts";
 import type { History } from "../../history/history.ts";
 import type { FaultSummary } from "../../result.ts";
-import { unconfirmedIn } from "../../timeline/confirmation.ts";
 import { unseenInjections } from "../../timeline/unseen.ts";
 import type { Test } from "../interfaces.ts";
 import type { Recording } from "../recording.ts";
@@ -36,10 +36,7 @@ export function countedFaults(
   history: History,
   unseen: ReadonlySet<number>,
 ): FaultSummary[] {
-  const all = faultSpans(history);
-  const spans = groupBy(all, ({ fault }) => fault);
-  const unproven = unconfirmedIn(history, all);
-  const isUnconfirmed = ({ index }: FaultSpan): boolean => unproven.has(index);
+  const spans = groupBy(faultSpans(history), ({ fault }) => fault);
   return faults.map((summary) => {
     // The summary lacks the hits of unfinished injections already.
     const own = (spans.get(summary.fault) ?? []).filter(
@@ -51,7 +48,7 @@ export function countedFaults(
     // The recovery heals without a count for each span, so the remaining effects may belong to any span that it has healed.
     const ownsRest = missed.length === 0 || seen.some((span) => span.hits === undefined && tookEffect(span));
     const hits = ownsRest
-      ? Math.max(0, summary.hits - sumOfHits([...missed, ...own.filter(isUnconfirmed)]))
+      ? Math.max(0, summary.hits - sumOfHits(missed))
       : Math.min(summary.hits, sumOfHits(seen));
     const [obstacle] =
       hits > 0

@@ -34,7 +34,14 @@ export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage
       (recording.preparesClients ? recording.timeout("") : 0),
     omissions: () => ({ notTried: [...postponed.values()] }),
     async play() {
-      load ??= new Load(paced, workload.generator, faults, run.booted, run.playerFactory(), isStalled);
+      load ??= new Load(
+        recording.besideProbes(paced),
+        workload.generator,
+        faults,
+        run.booted,
+        run.playerFactory(),
+        isStalled,
+      );
       // The setup has prepared the clients of the first load.
       if (recording.preparesClients && run.loads.length > 0) await recording.prepareClients();
       const from = recording.events.length;

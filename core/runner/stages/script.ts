@@ -17,7 +17,13 @@ export function script(run: OngoingRun): RunStage {
     omissions: () => ({ notTried: run.player?.omissions ?? [] }),
     async play() {
       test.requireGeneratedCalls?.();
-      const load = new Load(plan, workload.generator, faults, run.booted, run.playerFactory());
+      const load = new Load(
+        recording.besideProbes(plan),
+        workload.generator,
+        faults,
+        run.booted,
+        run.playerFactory(),
+      );
       run.isScripting = true;
       await recording.driver.phase(load.scripted(recording.now()));
       run.isScripting = false;
