@@ -24,7 +24,7 @@ const { values, positionals } = parseArgs({
 });
 const isChosen = ({ name }: StudyInput): boolean => new RegExp(positionals[0] ?? "").test(name);
 
-/** The fewest seeds with which two configurations can be told apart. */
+/** On both backends, a study gets so many seeds. A study with a known answer chooses its own. */
 const SEEDS = 7;
 
 const CONSTANTS = { HEARTBEAT_MS: 200, ELECTION_MS: 1_000, MOST_ENTRIES: 500 };
@@ -82,7 +82,7 @@ function figuresOf({ study: { goal = "" }, rated }: Conclusion): string {
 
 function conduct(study: StudyInput, first = 0): Promise<Conclusion> {
   const options = { store: scratchFolder(), config: { systems: [kv] }, budget: 3_600, onEvent(): void {} };
-  return tune({ ...study, base: { system: "raftkv", ...study.base }, seeds: SEEDS, first }, options);
+  return tune({ ...study, base: { system: "raftkv", ...study.base }, first }, options);
 }
 
 /** An undecided study has not given a wrong answer, and is counted apart. */
@@ -106,8 +106,8 @@ async function checkKnownAnswers(): Promise<number> {
 async function compareBackends(place: string): Promise<number> {
   let misled = 0;
   for (const study of ON_BOTH_BACKENDS.filter(isChosen)) {
-    const simulated = await conduct(study);
-    const real = await conduct({ ...study, base: { ...study.base, place } });
+    const simulated = await conduct({ ...study, seeds: SEEDS });
+    const real = await conduct({ ...study, seeds: SEEDS, base: { ...study.base, place } });
     const hasWarned = simulated.beyondSimulator !== undefined;
     misled += Number(!hasWarned && answerOf(simulated) !== answerOf(real));
     console.log(

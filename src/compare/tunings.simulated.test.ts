@@ -32,7 +32,7 @@ function tuning(truth: Truth, { validity = "valid", names = ["x"], ...choices }:
     const seed = study.first + i;
     const luck = 1 + ((seed * 3) % 8) / 4;
     const samples = Object.entries(truth).map(([metric, factor]) => [metric, { value: factor * luck }]);
-    return { seed, validity, summary: "", samples: Object.fromEntries(samples) };
+    return { seed, validity, summary: "", figures: Object.fromEntries(samples) };
   });
   const measured = names.map((setting) => ({ network: "lan", setting, plan: {}, readings }));
   return parseTuning(JSON.parse(JSON.stringify(conclude(study, measured))), "tuning");
@@ -274,7 +274,7 @@ function unasked(metric: string, values: readonly number[], clientFailover: bool
   const plan = { clientFailover, faults: ["kill"] };
   const measured = (reading: Reading, i: number): Reading => ({
     ...reading,
-    samples: { ...reading.samples, [metric]: { value: values[i] as number } },
+    figures: { ...reading.figures, [metric]: { value: values[i] as number } },
   });
   return {
     study,

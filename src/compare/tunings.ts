@@ -3,8 +3,8 @@
 import { groupBy } from "../../core/history/group.ts";
 import type { Scope } from "../../core/scope.ts";
 import { Conclusion } from "../campaign/tune/conclusion.ts";
-import type { Rated } from "../campaign/tune/rating/rated.ts";
-import { label } from "../campaign/tune/rating/standing.ts";
+import type { Rated } from "../campaign/tune/rated.ts";
+import { label } from "../campaign/tune/standing.ts";
 import { estimate } from "../decide/estimate.ts";
 import { type Arm, answer } from "../decide/question.ts";
 import { COMPARED, findMetric, kindOf, metricOf } from "../metrics/table.ts";
@@ -132,7 +132,7 @@ function whyOmitted(a: Rated, b: Rated, { goals, limits }: Yardstick): string | 
 }
 
 function armOf(rated: Rated | undefined): Arm {
-  return { runs: rated?.readings.map(({ seed, samples }) => ({ seed, figures: samples })) ?? [] };
+  return { runs: rated?.readings ?? [] };
 }
 
 /** The figure that the study has reported. The runs also have some metrics that it has not asked for. */

@@ -33,7 +33,7 @@ export function watchDelays(measured: MeasuredRun, periods?: readonly Period[]):
 }
 
 /** Whether a percentile of the lag falls among the events that never came. */
-export function isLagOpen(share: number, overdue: number, events: number): boolean {
+function isLagOpen(share: number, overdue: number, events: number): boolean {
   return overdue > (1 - share) * events;
 }
 

@@ -78,7 +78,7 @@ describe("two services", () => {
       "tune study.json --system ./system.ts --trials 2 --jobs 1 --json",
     );
     expect(status, stderr).toBe(0);
-    const readings = [0, 1].map((seed) => ({ seed, samples: { latency: { value: expect.any(Number) } } }));
+    const readings = [0, 1].map((seed) => ({ seed, figures: { latency: { value: expect.any(Number) } } }));
     expect(JSON.parse(stdout).rated).toMatchObject(
       [1, 2].map((replicas) => ({ plan: { services: { api: { replicas } } }, readings })),
     );

@@ -9,14 +9,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { operationsPanel } from "../../reports/pages/figures.ts";
-import { changesOf } from "../../src/campaign/tune/baseline.ts";
 import { summaryOfTuning } from "../../src/campaign/tune/output.ts";
-import type { Rated } from "../../src/campaign/tune/rating/rated.ts";
+import type { Rated } from "../../src/campaign/tune/rated.ts";
 import { remarksOn } from "../../src/campaign/tune/remarks.ts";
 import type { StudyInput } from "../../src/campaign/tune/study.ts";
 import { tune } from "../../src/campaigns.ts";
 import { MeasuredRun } from "../../src/metrics/measured-run.ts";
-import { metricOf } from "../../src/metrics/table.ts";
 import { measureOf } from "../../src/metrics/words.ts";
 import { builtins } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
@@ -94,7 +92,9 @@ it.each(calibrations)("a study recovers the programmed values: $name", ({ name, 
     const { limit, outages = [] } = experiment;
     const loads = [drawLoad(dice, experiment), drawLoad(dice, experiment)];
     const limits = limit ? { [limit.metric]: limit.value } : {};
-    for (const [i, own] of (await study(experiment, loads, { metrics, limits, seeds: 2 })).entries()) {
+    for (const [i, own] of (
+      await study(experiment, loads, { metrics, limits, seeds: limit ? 4 : 2 })
+    ).entries()) {
       if (isExcused(experiment, loads[i], own)) continue;
       const truths = Object.entries(experiment.truths(loads[i]));
       const [[, [, resolution]]] = truths;
@@ -108,7 +108,7 @@ it.each(calibrations)("a study recovers the programmed values: $name", ({ name, 
             ]),
           ),
         ),
-        // Two seeds can show that a limit is broken, but may leave open that it is kept.
+        // Four seeds can show that a limit is broken, but may leave open that it is kept.
         ...(limit && (own.keepsLimits !== false) !== limit.isKept
           ? [`the limit of ${limit.value} is misjudged: ${own.reason}`]
           : []),
@@ -181,8 +181,10 @@ it.each(["leader-changes", "false-elections", "failover"])(
     forStories(cases({ quick: 1, long: 3 }), `hidden ${goal}`, async (dice) => {
       const program = { latencyMs: 5, failoversMs: [400], electionEveryMs: dice.oneOf([300, 700]) };
       for (const silence of ["probed", "total"] as const) {
-        const fields = { metrics: [goal], goal, seeds: 7 };
-        const conclusion = await studyOfStores([program, { ...program, silence }], [1], fields);
+        const conclusion = await studyOfStores([program, { ...program, silence }], [1], {
+          metrics: [goal],
+          goal,
+        });
         // A failover needs only the leader that the fault hit.
         const expected = goal === "failover" && silence === "probed" ? /are equivalent/ : /^Undecided/;
         expect(summaryOfTuning(conclusion).headline, silence).toMatch(expected);
@@ -243,8 +245,8 @@ it.each(Object.entries(INCIDENTS))(
       } as Experiment;
       const load = { duration: 15, rate: 20, timeout: 3 };
       const [{ standing, keepsLimits, reason }] = await study(experiment, [load], { ...fields, seeds: 6 });
-      // Six runs without an event prove no limit on a share.
-      const healthy = ["best", metricOf(metric).unit === "%" ? undefined : true];
+      // Six runs prove a limit only with room, and a throughput of 20 has too little above 15.
+      const healthy = ["best", metric === "throughput" ? undefined : true];
       if (whileDown !== incident) expect([standing, keepsLimits], reason).toEqual(healthy);
       else expect(`${standing}: ${reason}`).toMatch(/^bad: (invalid|.* during the faults)/);
     }
@@ -262,7 +264,7 @@ it.each([1, 3, 20])(
       return (await study(experiment, [load], fields))[0];
     };
     const { readings } = await frozenFor(8);
-    const counts = readings.map(({ samples: { "leases-lost": own } }) =>
+    const counts = readings.map(({ figures: { "leases-lost": own } }) =>
       Math.round(own.value * own.exposure),
     );
     // Every second client holds a lease.
@@ -375,17 +377,18 @@ it("the longest outage decides as a goal, also if the means of the runs have the
     const fields = { metrics: ["longest-outage"], goal: "longest-outage", seeds: 14 };
     const { rated } = await studyOfStores([steady, erratic], [0.5], fields);
     expect(rated.map(({ standing }) => standing)).toEqual(["best", "worse"]);
-    expect(rated[1].comparison?.ratio.value).toBeCloseTo(2_200 / steady.failoversMs[0], 0.7);
+    const [low, high] = rated.map(({ figures }) => figures["longest-outage"].value);
+    expect(high / low).toBeCloseTo(2_200 / steady.failoversMs[0], 0.7);
   }));
 
 it("a store does not get a better mean outage by adding a short outage", () =>
   forStories(cases({ quick: 1, long: 3 }), "added outages", async (dice) => {
     const long = dice.oneOf([1_000, 1_300]);
     const programs = [0, dice.oneOf([400, 600])].map((ms) => ({ latencyMs: 5, failoversMs: [long, ms] }));
-    const { study, rated } = await studyOfStores(programs, [0.5, 2.5], { metrics: ["outage"], seeds: 7 });
+    const { rated } = await studyOfStores(programs, [0.5, 2.5], { metrics: ["outage"], seeds: 7 });
     const [sound, flawed] = rated.map(({ figures }) => figures.outage.value);
     expect(flawed).toBeGreaterThan(sound);
-    expect(changesOf(study, rated[1], rated).map(({ verdict }) => verdict)).toEqual(["worse"]);
+    expect(rated[1].changes).toEqual({ outage: "worse" });
   }));
 
 it("a fault under which the service was down is never shown as harmless", () =>

@@ -3,10 +3,10 @@
  * allowances: a limit on the outage excuses the outages, and a limit on unserved requests excuses those that it counts.
  */
 import { expect, it } from "vitest";
-import { PooledLatencies } from "../../src/campaign/tune/load/latencies.ts";
-import { rate } from "../../src/campaign/tune/rating/rate.ts";
+import { rate } from "../../src/campaign/tune/rate.ts";
 import { parseStudy } from "../../src/campaign/tune/study.ts";
-import { kindOf, metricOf } from "../../src/metrics/table.ts";
+import { histogramName, pooledPercentile } from "../../src/decide/measurement.ts";
+import { metricOf } from "../../src/metrics/table.ts";
 import { cases } from "./testing/cases.ts";
 import { forStories } from "./testing/drawing.ts";
 
@@ -26,18 +26,23 @@ const [FAST, SLOW, LOST] = [5, 900, null];
 
 /** A part of a run, in which each kind of operation had these buckets of latencies. */
 function partOf(read, write, isHealthy: boolean) {
-  const latencies = { read, write };
   const lag = isHealthy ? FAST : SLOW;
-  const others = { throughput: isHealthy ? 20 : 5, "watch-lag": lag };
-  const samples = NAMES.map((name) => {
+  const histograms = {
+    latency: [...read, ...write],
+    "latency.read": read,
+    "latency.write": write,
+    "watch-lag": [[lag, 100]],
+  };
+  const others = { throughput: isHealthy ? 30 : 5, "watch-lag": lag };
+  const figures = NAMES.map((name) => {
     const { percentile } = metricOf(name);
-    const ms = percentile && new PooledLatencies([latencies], kindOf(name)).percentile(percentile);
+    const ms = percentile && pooledPercentile([histograms[histogramName(metricOf(name))]], percentile);
     return [
       name,
-      ms === Infinity ? { value: 5_000, isLowerBound: true } : { value: ms ?? others[name] ?? 1 },
+      ms === Infinity ? { value: 5_000, isUnfinished: true } : { value: ms ?? others[name] ?? 1 },
     ];
   });
-  return { latencies, samples: Object.fromEntries(samples), watchLags: { event: [[lag, 100]] } };
+  return { histograms, figures: Object.fromEntries(figures) };
 }
 
 /** Whether these limits hold, if the reads and the writes take so long in an outage, and are fast at all other times. */

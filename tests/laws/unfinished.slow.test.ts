@@ -10,9 +10,9 @@ import { parseHistory } from "../../core/history/notation.ts";
 import { type ProbeRecord, withProbes } from "../../core/history/probe-records.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { probesOf } from "../../core/timeline/testing/model-server.ts";
-import { latenciesByKind, watchLagsOf } from "../../src/campaign/tune/load/latencies.ts";
-import { rate } from "../../src/campaign/tune/rating/rate.ts";
+import { rate } from "../../src/campaign/tune/rate.ts";
 import { parseStudy } from "../../src/campaign/tune/study.ts";
+import { measure } from "../../src/decide/measurement.ts";
 import { MeasuredRun } from "../../src/metrics/measured-run.ts";
 import { metricOf, metrics } from "../../src/metrics/table.ts";
 
@@ -115,12 +115,16 @@ const secondWatch: Story = (ending) => {
       [91, `${who} ok watch ${JSON.stringify({ watches: [{ responses, ended: "stopped" }] })}`],
     ];
   };
-  const refused = call(1, 2, "watch", input, { watches: [{ responses: [], ended: "denied", endedAt: 0 }] });
+  const refused = (who: number): Line[] =>
+    call(1, who, "watch", input, { watches: [{ responses: [], ended: "denied", endedAt: 0 }] });
   const puts = revisions.flatMap((revision) =>
     call(2 + revision / 10, 0, "put", { key: "a", value: `${revision}` }, { revision }),
   );
-  const second = ending === "never" ? refused : watch(2, ending === "well" ? 0.02 : 50);
-  return { lines: [...puts, ...watch(1, 0.02), ...second] };
+  // Two of the three watches are affected, so that the median lies among their events.
+  const others = [2, 3].flatMap((who) =>
+    ending === "never" ? refused(who) : watch(who, ending === "well" ? 0.02 : 50),
+  );
+  return { lines: [...puts, ...watch(1, 0.02), ...others] };
 };
 
 /** A watch breaks. Its successor is served, or finds its revisions compacted, or cannot connect. */
@@ -232,11 +236,8 @@ function readingOf(metric: string, { lines, probes, trace = [], verdicts }: Retu
   return {
     validity: "valid",
     summary: "",
-    samples: measured.figures([metric]).figures,
-    missing: measured.figures([metric]).missing,
-    latencies: latenciesByKind(measured.requests),
+    ...measure(measured, [metric]),
     load: { timeout: 5 },
-    ...(isOfWatches && { watchLags: watchLagsOf(measured) }),
   };
 }
 
@@ -252,15 +253,15 @@ describe.each(metrics)("a limit on $name", ({ name, better }) => {
   it.each([...Object.entries(STORIES[name]), ["an inconclusive run", undefined]])(
     "gains nothing from what never finished: %s",
     (_, story) => {
-      const usual = { validity: "valid", summary: "", samples: { [name]: { value: 1 } } };
+      const usual = { validity: "valid", summary: "", figures: { [name]: { value: 1 } } };
       const [well, badly, never] = story
         ? (["well", "badly", "never"] as const).map((ending) => readingOf(name, story(ending)))
         : [
             usual,
-            { ...usual, samples: { [name]: { value: better === "less" ? 100 : 0 } } },
-            { ...usual, validity: "unknown", samples: {} },
+            { ...usual, figures: { [name]: { value: better === "less" ? 100 : 0 } } },
+            { ...usual, validity: "unknown", figures: {} },
           ];
-      const [good, bad] = [well, badly].map(({ samples }) => samples[name].value);
+      const [good, bad] = [well, badly].map(({ figures }) => figures[name].value);
       const cases = [3, 15, 40].flatMap((count) =>
         [0.05, 0.3].map((share) => ({ count, limit: good + share * (bad - good) })),
       );

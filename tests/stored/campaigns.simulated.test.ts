@@ -6,6 +6,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
+import { studyFrom2 } from "../../src/store/migrations/studies.ts";
 import { fieldsIn, missing } from "./testing/fields.ts";
 import { expectPages, installed } from "./testing/package.ts";
 
@@ -121,9 +122,11 @@ describe("four nights with limits", () => {
   it("have a study that runs again with the same fields, and is compared with the new result", async () => {
     const { call, json } = project();
     expect(await call("tune tuning.yaml --jobs 1 --json new.json")).toMatchObject({ status: 0 });
-    const { rated, ...then } = json(`store/${STUDY}/tuning.json`);
+    const { rated, ...then } = studyFrom2(json(`store/${STUDY}/tuning.json`));
     // A build that makes other runs of the same seeds may have nothing to say in these fields.
-    const kept = rated.map(({ lowerBounds, reason, differences, commonestError, ...each }) => each);
+    const kept = rated.map(
+      ({ lowerBounds, reason, differences, commonestError, openLimits, ...each }) => each,
+    );
     expectFields({ ...then, rated: kept }, json("new.json"));
     const { status, stdout } = await call(`compare store/${STUDY} new.json`);
     expect([status === 0 || status === 2, stdout]).toEqual([true, expect.stringContaining("tickMs=50")]);

@@ -31,7 +31,8 @@ const UNREAD =
 /** Where a stored field is today. A field is named by its file and its path, as in "result.json/faults/0/bites". */
 const MOVED: readonly (readonly [RegExp, string])[] = [
   [/bites$/, "hits"],
-  [/(\/samples\/[^/]+)\/isLowerBound$/, "$1/isUnfinished"],
+  [/\/samples(\/[^/]+)\/isLowerBound$/, "/figures$1/isUnfinished"],
+  [/\/samples\//, "/figures/"],
   [/\/toothless\//, "/ineffectiveFaults/"],
   [/^(trials.jsonl\/\d+)\/failure\//, "$1/failures/0/"],
 ];
@@ -47,6 +48,8 @@ const CHANGED: readonly RegExp[] = [
   /^suite\.json\/suite\/compareSince$/,
   // The figures are stored run by run, which the test below checks.
   /^readings\.json\//,
+  // Only the former statistics of studies used these. A configuration's `reason` still has the interval of its ratio.
+  /^tuning\.json\/.*\/(pareto|missedShare|comparison\/(?!verdict).*)$/,
 ];
 
 /** The plain values of `stored` that `opened` does not have in the same place, each with its path. */

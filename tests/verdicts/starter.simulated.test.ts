@@ -33,7 +33,7 @@ it("a failover has one outage however soon the load ends, and its row leads to a
     code: 0,
     prints: ["10 ms round trip"],
   });
-  const [short, long] = result.rated.map(({ readings }) => readings.map(({ samples }) => samples.outage));
+  const [short, long] = result.rated.map(({ readings }) => readings.map(({ figures }) => figures.outage));
   // The requests are due at slightly different times.
   expect(short).toEqual(long.map(({ value }) => ({ value: expect.closeTo(value, 0.5) })));
   const page = project.read(result.page).replaceAll("&#39;", "'").replaceAll("&quot;", '"');

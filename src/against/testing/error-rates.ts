@@ -3,8 +3,8 @@ import { type Random, seededRandom } from "../../../core/runtime/random.ts";
 import { drawnNight } from "../../campaign/suite/limits/testing/drawn.ts";
 import { parseSuite, type Suite } from "../../campaign/suite/suite.ts";
 import { baselineOf, changesOf } from "../../campaign/tune/baseline.ts";
-import { rate } from "../../campaign/tune/rating/rate.ts";
-import type { Rated } from "../../campaign/tune/rating/rated.ts";
+import { rate } from "../../campaign/tune/rate.ts";
+import type { Rated } from "../../campaign/tune/rated.ts";
 import { race } from "../../campaign/tune/testing/synthetic.ts";
 import { isUnknown, rowsIn } from "../../compare/comparison.ts";
 import { compareDrawn } from "./drawn.ts";
@@ -94,7 +94,7 @@ function suiteOf(outage: number, base = {}): Suite {
 /** Whether a study finds that B keeps a limit which is so many percent above 1. */
 export function studyOfLimit(metric: string, fields = {}): Decider {
   return async (outages, limit) => {
-    const [given, measured] = race(1, (_, __, seed) => ({ [metric]: outages(seed)[1] }), {
+    const [given, measured] = await race(1, (_, __, seed) => ({ [metric]: outages(seed)[1] }), {
       goal: undefined,
       metrics: [metric],
       limits: { [metric]: 1 + limit / 100 },
@@ -121,19 +121,19 @@ export const REPEATED_LOOKS = {
 
 function study(goal: string | undefined): Decider {
   return async (outages, margin) => {
-    const [given, measured] = race(2, (i, _, seed) => ({ outage: outages(seed)[i] as number }), {
+    const [given, measured] = await race(2, (i, _, seed) => ({ outage: outages(seed)[i] as number }), {
       goal,
       margin,
     });
-    const rated = rate(given, measured, false, () => false);
+    const rated = rate(given, measured, false);
     const [a, b] = rated as [Rated, Rated];
     if (baselineOf(given, rated) === undefined) {
       if (b.standing === "worse") return "worse";
       if (a.standing === "worse") return "better";
       return [a, b].some(({ standing }) => standing === "as good") ? "not worse" : "undecided";
     }
-    const verdict = changesOf(given, b, rated)[0]?.verdict ?? "undecided";
-    if (verdict === "equivalent" || verdict === "no worse") return "not worse";
+    const verdict = changesOf(b)[0]?.verdict ?? "undecided";
+    if (verdict === "no worse") return "not worse";
     return verdict === "unmeasured" ? "undecided" : verdict;
   };
 }

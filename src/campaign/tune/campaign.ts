@@ -6,9 +6,9 @@ import { requiredIn } from "../../../core/scope.ts";
 import { sumOf } from "../../../core/statistics.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { listed } from "../../../reports/html/format.ts";
+import { FEWEST_SEEDS } from "../../decide/test.ts";
 import { isInterrupted } from "../../findings/session.ts";
 import { isOfClients } from "../../metrics/metric.ts";
-import { fewestSeeds } from "../../metrics/statistics/ratio.ts";
 import { kindOf, metricOf } from "../../metrics/table.ts";
 import { whyUnmeasurable } from "../../metrics/unmeasurable.ts";
 import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
@@ -29,23 +29,22 @@ import { withMeasuredLoad } from "../measured-load.ts";
 import { publish } from "../output/files.ts";
 import type { Tally } from "../progress.ts";
 import type { Session } from "../session.ts";
+import { withStudyLoad } from "../study-load.ts";
 import { type OutOfTime, withShortage } from "./answer/out-of-time.ts";
 import { requireApplicable } from "./applicable.ts";
 import { builtinStudies } from "./builtin.ts";
 import { type Conclusion, conclude } from "./conclusion.ts";
+import { violationIn } from "./flaws.ts";
 import { idleInStudy } from "./idle.ts";
 import { impossibleIn, Skipped, withoutSkipped } from "./impossible.ts";
-import { withStudyLoad } from "../study-load.ts";
+import { decisive } from "./order.ts";
 import { withLimitOnLongestOutage } from "./outages.ts";
 import { TUNINGS } from "./output.ts";
 import type { Overrides } from "./overrides.ts";
 import { pageOfTuning } from "./page/page.ts";
-import { firstRound, isSettled, leastSeeds, nextRound } from "./race.ts";
-import { violationIn } from "./rating/flaws.ts";
-import { decisive } from "./rating/order.ts";
-import type { Measurement } from "./rating/rated.ts";
-import { hasLost } from "./rating/standing.ts";
+import type { Measured } from "./rated.ts";
 import { Reading } from "./reading.ts";
+import { type Round, roundFrom } from "./rounds.ts";
 import { requireOwnFlags } from "./server.ts";
 import { runsSideBySide } from "./side-by-side.ts";
 import { DEFAULT_BUDGET_SECONDS, realCommand, realSeconds } from "./simulator-limits.ts";
@@ -66,8 +65,6 @@ import { requireFaultFields } from "./varied-faults.ts";
 export type TuneSettings = {
   readonly study: Study;
   readonly budget: number;
-  /** After so many seconds, no further round looks for events that no run has shown. With a given budget, it is missing. */
-  readonly searchSeconds?: number | undefined;
   readonly overrides?: Overrides | undefined;
   /** The path of the study's file, or the name of a built-in study. */
   readonly source?: string | undefined;
@@ -84,14 +81,12 @@ export interface TuneChoices {
   readonly first?: number | undefined;
   /** The margin of equivalence in percent, in place of the study's. */
   readonly margin?: number | undefined;
-  /** Seconds after which all runs end; 600 by default. If it is given, a search for unseen events may take all of them. */
+  /** Seconds after which all runs end; 600 by default. */
   readonly budget?: number | undefined;
 }
 
 /** A study ends after so many seeds if they gave no data for its goal or for a limit. */
 const PROBING_SEEDS = 2;
-/** No number of runs proves a limit of 0, so a study without a budget of its own looks for such an event only this long. */
-const SEARCH_SECONDS = 60;
 
 /** `given` may be the name of a built-in study, or a file. Throws UsageError. */
 export function tuneSettings(
@@ -112,7 +107,6 @@ export function tuneSettings(
     study: { ...(choices.seeds === undefined ? study : withFixedSeeds(study)), seeds, first, margin },
     skipped: [],
     budget,
-    ...(choices.budget === undefined && { searchSeconds: SEARCH_SECONDS }),
     ...(typeof given === "string" && { source: given }),
   };
 }
@@ -167,7 +161,6 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
       z.object({
         study: z.unknown(),
         budget: z.number(),
-        searchSeconds: z.number().optional(),
         overrides,
         source,
         skipped: Skipped,
@@ -247,11 +240,9 @@ function withoutData({ name, goal, limits }: Study, metric: string, why: string)
   return new UsageError(`${name}: ${field}: ${why}, or ${remedy}`);
 }
 
-function warnOfFewSeeds({ goal, seeds, addsSeeds, settings }: Study, session: Session): void {
-  const { length } = Object.keys(settings);
-  const fewest = fewestSeeds(length);
-  if (goal === undefined || addsSeeds || length < 2 || seeds >= fewest) return;
-  const message = `${seeds} seeds cannot decide between ${length} configurations, whatever they measure; use --trials ${fewest} or more, or leave the seeds to the study`;
+function warnOfFewSeeds(study: Study, session: Session): void {
+  if (decisive(study).length === 0 || study.addsSeeds || study.seeds >= FEWEST_SEEDS) return;
+  const message = `${study.seeds} seeds cannot prove a goal or a limit, whatever they measure; use --trials ${FEWEST_SEEDS} or more, or leave the seeds to the study`;
   session.notify({ kind: "warning", message });
 }
 
@@ -283,13 +274,12 @@ export class Tuning
   readonly #session: Session | undefined;
   /** By the index of a candidate, its first invalid trial whose run is stored. */
   readonly #firstStored = new Map<number, number>();
-  /** For each candidate, its number of seeds at the end of the current round, and at the end of the round before. */
-  #seeds: readonly number[];
-  #earlierSeeds: readonly number[] = [];
+  #round: Round;
+  /** Set while the race looks for its next round. */
+  #advancing: Promise<void> | undefined;
+  #isRaceOver = false;
   /** By the index of a candidate, the real time that its runs have taken. */
   readonly #seconds: number[] = [];
-  /** The trials that ended after the time for a search. The journal has their times, so a resumption makes the same rounds. */
-  readonly #lateTrials: number[] = [];
   readonly #running = new Set<Promise<void>>();
 
   constructor(settings: TuneSettings, candidates: readonly Candidate[], session?: Session, shard?: Shard) {
@@ -303,7 +293,7 @@ export class Tuning
       this.jobs = isShared ? (session.jobs ?? jobs) : 1;
       this.fewestJobs = fewestJobs;
     }
-    this.#seeds = candidates.map(() => firstRound(study));
+    this.#round = { seeds: candidates.map(() => study.seeds), earlier: [] };
     this.#session = session;
     this.#study = study;
     this.#settings = settings;
@@ -311,7 +301,7 @@ export class Tuning
   }
 
   protected get count(): number {
-    return this.#seeds.length * Math.max(...this.#seeds);
+    return this.#round.seeds.length * Math.max(...this.#round.seeds);
   }
 
   override get tally(): Tally {
@@ -319,29 +309,32 @@ export class Tuning
   }
 
   protected override isWanted(trial: number): boolean {
-    const { length } = this.#seeds;
-    return trial < length * (this.#seeds[trial % length] as number);
+    const { length } = this.#round.seeds;
+    return trial < length * (this.#round.seeds[trial % length] as number);
   }
 
-  /** Each candidate with its runs up to the end of the current round, or up to the first run that is missing. */
-  #measured(): (Measurement & { readonly planned: number })[] {
+  /** Each candidate with so many seeds, or up to its first run that is missing. */
+  #measured(seeds: readonly number[]): (Measured & { readonly planned: number })[] {
     return this.#candidates.map((candidate, i) => {
-      const readings: Reading[] = [];
-      for (let trial = i; this.isWanted(trial) && this.results.has(trial); trial += this.#seeds.length)
+      const [planned, readings] = [seeds[i] as number, [] as Reading[]];
+      for (let trial = i; readings.length < planned && this.results.has(trial); trial += seeds.length)
         readings.push(this.results.get(trial) as Reading);
-      return { ...candidate, readings, planned: this.#seeds[i] as number };
+      return { ...candidate, readings, planned };
     });
   }
 
-  /** Moves on to the first round that lacks runs, if there is one. */
-  #advance(): void {
-    while (this.#study.addsSeeds && this.#seeds.some((count, i) => count !== this.#earlierSeeds[i])) {
-      const measured = this.#measured();
-      if (measured.some(({ readings, planned }) => readings.length < planned)) return;
-      const seeksUnseen = !this.#lateTrials.some((trial) => this.isWanted(trial));
-      [this.#earlierSeeds, this.#seeds] = [this.#seeds, nextRound(this.#study, measured, seeksUnseen)];
-      this.rewind();
-    }
+  /** Moves on to the first round that lacks runs, if there is one. No trial may be running. */
+  #advance(): Promise<void> {
+    this.#advancing ??= roundFrom(this.#round, this.#study, (seeds) => {
+      const measured = this.#measured(seeds);
+      return measured.every(({ readings, planned }) => readings.length === planned) ? measured : undefined;
+    }).then((round) => {
+      this.#isRaceOver = round === this.#round;
+      this.#round = round;
+      this.#advancing = undefined;
+      if (!this.#isRaceOver) this.rewind();
+    });
+    return this.#advancing;
   }
 
   protected isInvalid({ validity }: Reading): boolean {
@@ -365,21 +358,18 @@ export class Tuning
 
   override next(engine: Engine<Listed<Reading>>): Promise<void> | undefined {
     if (this.#unmeasured() !== undefined && this.#firstStored.size === 0) return undefined;
-    this.#advance();
     const trial: Promise<void> | undefined = super
       .next(engine)
       ?.finally(() => trial && this.#running.delete(trial));
     if (trial !== undefined) this.#running.add(trial);
+    if (trial !== undefined || !this.#study.addsSeeds || this.#isRaceOver) return trial;
     // A job that is given nothing ends, so it waits for the next round instead.
-    return (
-      trial ?? (this.#study.addsSeeds && this.#running.size > 0 ? Promise.race(this.#running) : undefined)
-    );
+    return this.#running.size > 0 ? Promise.race(this.#running) : this.#advance();
   }
 
   override absorb(entry: Listed<Reading>): void {
     super.absorb(entry);
     const { trial, seconds, began = seconds } = entry;
-    if (seconds >= (this.#settings.searchSeconds ?? Infinity)) this.#lateTrials.push(trial);
     const candidate = trial % this.#candidates.length;
     this.#seconds[candidate] = (this.#seconds[candidate] ?? 0) + seconds - began;
     if (
@@ -411,7 +401,7 @@ export class Tuning
       if (reading?.validity !== "valid" || this.#session === undefined) return undefined;
       first.push(reading);
     }
-    return decisive(this.#study).find((metric) => first.every(({ samples }) => !(metric in samples)));
+    return decisive(this.#study).find((metric) => first.every(({ figures }) => !(metric in figures)));
   }
 
   /** Where the budget ended the study early, the seeds that not all candidates of the round had count only with their violations and required omissions. */
@@ -429,26 +419,17 @@ export class Tuning
       throw withoutData(this.#study, metric, why);
     }
     const { length } = this.#candidates;
-    this.#advance();
-    const finished = this.#measured();
+    await this.#advance();
+    const finished = this.#measured(this.#round.seeds);
     const seeds = Math.min(
       ...finished.map(({ readings, planned }) => (readings.length < planned ? readings.length : Infinity)),
     );
     const isUnrated = seeds < 2;
-    // A search for events that no run has shown may last until the budget ends.
-    const isSearching =
-      this.#earlierSeeds.length > 0 &&
-      !(this.#session && isInterrupted(this.#session)) &&
-      seeds < Infinity &&
-      isSettled(
-        this.#study,
-        finished.map((each, i) => ({ ...each, readings: each.readings.slice(0, this.#earlierSeeds[i]) })),
-      );
     const inOrder = [...this.results].sort(([a], [b]) => a - b);
     const measured = finished.map((candidate, i) => {
       const readings = candidate.readings.slice(
         0,
-        isUnrated ? undefined : Math.max(seeds, this.#earlierSeeds[i] ?? 0),
+        isUnrated ? undefined : Math.max(seeds, this.#round.earlier[i] ?? 0),
       );
       const own = inOrder.flatMap(([trial, reading]) => (trial % length === i ? reading : []));
       const firsts = new Set([
@@ -457,7 +438,7 @@ export class Tuning
       ]);
       const late = own.filter((_, at) => at >= readings.length && firsts.has(at)).map(withoutFigures);
       const spare = own.length - readings.length - late.length;
-      return { ...candidate, readings: [...readings, ...late], spare, ...(isSearching && { planned: 0 }) };
+      return { ...candidate, readings: [...readings, ...late], spare };
     });
     if (isUnrated && (this.#session === undefined || isInterrupted(this.#session))) {
       const violations = measured.flatMap((each) => {
@@ -484,9 +465,9 @@ export class Tuning
       network,
       seconds: this.#seconds[i] ?? 0,
     }));
-    const isOutOfTime = seeds < Infinity && !isSearching && !isInterrupted(this.#session);
+    const isOutOfTime = seeds < Infinity && !isInterrupted(this.#session);
     const outOfTime = isOutOfTime && {
-      ...this.#shortage(conclusion, spent),
+      ...this.#shortage(spent),
       ...(isUnrated && { isUnrated }),
     };
     const rated = conclusion.rated.map((each) => ({
@@ -502,20 +483,11 @@ export class Tuning
     return publish(TUNINGS, whole, this.#session, (each) => pageOfTuning(each, project));
   }
 
-  /** How many runs the study would need, and how long one takes. */
-  #shortage({ rated }: Conclusion, { seconds }: Spent): OutOfTime {
-    const study = this.#study;
-    const least = leastSeeds(study, rated);
-    const toDecide = rated.map(({ comparison: { seedsNeeded = 0 } = {} }) =>
-      study.addsSeeds && Number.isFinite(seedsNeeded) ? seedsNeeded : 0,
-    );
-    const needed = rated.map((each, i) => {
-      const own = each.standing === "best" ? Math.max(...toDecide) : (toDecide[i] as number);
-      return Math.max(this.#seeds[i] as number, hasLost(each) ? 0 : Math.max(least, own));
-    });
+  /** How many runs the study needs until its next look, and how long one takes. */
+  #shortage({ seconds }: Spent): OutOfTime {
     const done = this.results.size;
     const inRealTime = this.#candidates.map(({ plan, ramp }) => realSeconds(plan, ramp !== undefined));
     const secondsPerRun = done > 0 ? seconds / done : Math.max(seconds, ...inRealTime);
-    return { done, needed: sumOf(needed), secondsPerRun };
+    return { done, needed: sumOf(this.#round.seeds), secondsPerRun };
   }
 }

@@ -1,12 +1,12 @@
 /** A watcher whose watch a compaction has ended must list all keys again, which no metric of events or latency shows. */
 import { sumOf } from "../../../core/statistics.ts";
 import { counted } from "../../../reports/html/format.ts";
-import type { Rated } from "./rating/rated.ts";
+import type { Rated } from "./rated.ts";
 
 /** The sentence on the configuration in which compactions ended the most watches per run, if they ended any. */
 export function compactedWatchesIn(rated: readonly Rated[]): string[] {
   const counts = rated.flatMap(({ setting, readings }) => {
-    const samples = readings.flatMap(({ samples }) => samples["watches-compacted"] ?? []);
+    const samples = readings.flatMap(({ figures }) => figures["watches-compacted"] ?? []);
     const count = Math.round(sumOf(samples.map(({ value, exposure = 0 }) => value * exposure)));
     return count > 0 ? { setting, count, runs: samples.length } : [];
   });

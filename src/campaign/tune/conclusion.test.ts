@@ -36,7 +36,7 @@ function concluded(truths: { readonly [setting: string]: Truth }, seeds = 12, fi
         seed: first + i,
         validity: broken && i === 3 ? "invalid" : "valid",
         summary: "stale read",
-        samples: {
+        figures: {
           outage: { value: outage + luck + 0.1 * own },
           "false-elections": { value: events, exposure: 1 },
         },
@@ -47,9 +47,9 @@ function concluded(truths: { readonly [setting: string]: Truth }, seeds = 12, fi
 }
 
 it("does not recommend a setting of which no run could be checked", () => {
-  const samples = { outage: { value: 1 }, "false-elections": { value: 0, exposure: 100 } };
+  const figures = { outage: { value: 1 }, "false-elections": { value: 0, exposure: 100 } };
   const standing = (...validities: Reading["validity"][]) => {
-    const readings = validities.map((validity, seed) => ({ seed, validity, summary: "", samples }));
+    const readings = validities.map((validity, seed) => ({ seed, validity, summary: "", figures }));
     const only = { network: "lan", setting: "any", plan: {}, networkFaults: [], readings };
     return conclude(parseStudy(input, "s"), [only]).rated[0]?.standing;
   };
@@ -57,12 +57,15 @@ it("does not recommend a setting of which no run could be checked", () => {
 });
 
 describe("a conclusion", () => {
-  const conclusion = concluded({
-    quick: { outage: 1, elections: 0 },
-    "as quick": { outage: 1.001, elections: 0 },
-    slow: { outage: 3, elections: 0 },
-    unsafe: { outage: 0.5, elections: 0, broken: true },
-  });
+  const conclusion = concluded(
+    {
+      quick: { outage: 1, elections: 0 },
+      "as quick": { outage: 1.001, elections: 0 },
+      slow: { outage: 3, elections: 0 },
+      unsafe: { outage: 0.5, elections: 0, broken: true },
+    },
+    40,
+  );
 
   it("chooses the best valid configuration, and names those that are as good", () => {
     const standings = Object.fromEntries(
@@ -82,19 +85,15 @@ describe("a conclusion", () => {
     );
     expect(rated[1]).toMatchObject({
       standing: "undecided",
-      comparison: { seedsNeeded: 7, confidence: 0.75 },
+      comparison: { verdict: "undecided" },
     });
-    expect(answer).toMatch(
-      /^In the network lan, undecided.* may still break the limit .* slow has [\d.]+× .* to .* 7 runs each/,
-    );
+    expect(answer).toMatch(/^In the network lan, undecided.* --trials 40.* may still break the limit /);
   });
 
   it("gives the reason", () => {
     const reasons = Object.fromEntries(conclusion.rated.map(({ setting, reason }) => [setting, reason]));
     expect(reasons.unsafe).toBe("invalid with seed 3: stale read");
-    expect(reasons.slow).toMatch(
-      /^2\.\d+× the mean outage \(99\.1% confidence interval [\d.]+ to [\d.]+, if no rare event was missed\)$/,
-    );
+    expect(reasons.slow).toMatch(/^outage 3\.\d+ s, against outage 1\.\d+ s with (as )?quick$/);
   });
 
   it("calls a setting bad that breaks a limit for sure, and only doubtful if that may be chance", () => {
@@ -150,16 +149,16 @@ it.each([
   [7, undefined],
   [200, true],
 ])(
-  "says of a p99 from three runs with %i requests each that it keeps its limit: %s",
+  "says of a p99 from four runs with %i requests each that it keeps its limit: %s",
   (requests, keepsLimits) => {
     const study = parseStudy({ ...input, goal: undefined, limits: { "latency-p99": 200 } }, "s");
-    const readings = [0, 1, 2].map((seed) => ({
+    const readings = [0, 1, 2, 3].map((seed) => ({
       ...{ seed, validity: "valid", summary: "" },
-      samples: { "latency-p99": { value: 30 } },
-      latencies: { write: [[30, requests]] },
+      figures: { "latency-p99": { value: 30 } },
+      histograms: { latency: [[30, requests]] },
     }));
     const [rated] = conclude(study, [{ network: "lan", setting: "any", plan: {}, readings }]).rated;
-    expect([rated.keepsLimits, rated.reason.includes("21 requests are too few")]).toEqual([
+    expect([rated.keepsLimits, rated.reason.includes("requests are too few")]).toEqual([
       keepsLimits,
       !keepsLimits,
     ]);
@@ -185,7 +184,7 @@ it("warns of a choice that broke a guarantee in another network", () => {
       seed,
       validity,
       summary: "",
-      samples: { outage: { value: 1 } },
+      figures: { outage: { value: 1 } },
     }));
     return { network, setting: "any", plan: {}, readings };
   });

@@ -14,13 +14,13 @@ import { groupsIn, missedEvents, systemsOf } from "./answer/observations.ts";
 import { OutOfTime, UNRATED } from "./answer/out-of-time.ts";
 import { compactedWatchesIn } from "./compacted-watches.ts";
 import { provenSettings, withEffects } from "./effect.ts";
+import { violationIn } from "./flaws.ts";
 import { weakerGuaranteesIn, withCommonGuarantees, withLosses } from "./guarantees.ts";
 import { overriddenNetworks } from "./idle.ts";
 import { isAlone, Skipped } from "./impossible.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
-import { violationIn } from "./rating/flaws.ts";
-import { rate } from "./rating/rate.ts";
-import { type Measurement, Rated } from "./rating/rated.ts";
+import { rate } from "./rate.ts";
+import { type Measured, Rated } from "./rated.ts";
 import { conditionsOf, remarksOn } from "./remarks.ts";
 import { whyBeyondSimulator } from "./simulator-limits.ts";
 import { freeSizes } from "./sizes.ts";
@@ -101,7 +101,7 @@ const ONLY_COMPUTING =
  */
 export function conclude(
   study: Study,
-  runs: readonly Measurement[],
+  runs: readonly Measured[],
   isInterrupted = false,
   overrides?: Overrides,
   realCommand: (rated: readonly Rated[]) => string | undefined = () => undefined,
@@ -175,9 +175,9 @@ export function conclude(
 }
 
 /** Only the figures and a violation count, since one run says nothing about a limit or a rival. */
-function unrated(study: Study, own: Measurement): Rated {
+function unrated(study: Study, own: Measured): Rated {
   const { network, setting, plan, readings } = own;
-  const none = { network, setting, plan, readings, figures: {}, pareto: false };
+  const none = { network, setting, plan, readings, figures: {} };
   if (readings.length === 0) return { ...none, standing: "measured", reason: "no run has finished" };
   const [rated] = rate({ ...study, limits: {}, goal: undefined }, [own], true);
   return rated as Rated;
@@ -195,7 +195,7 @@ function answerIn(study: Study, rated: readonly Rated[], network: string, skippe
   ];
 }
 
-function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrupted: boolean): Scope {
+function scopeOfStudy(study: Study, measured: readonly Measured[], isInterrupted: boolean): Scope {
   const all = measured.flatMap(({ readings }) => readings);
   const parts = measured.map(({ setting, network, readings }): [string, Scope] => [
     study.networks.length > 1 ? `${setting} (${network})` : setting,

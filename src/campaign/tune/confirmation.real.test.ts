@@ -32,8 +32,8 @@ it("runs the best two configurations on processes, and finds the simulator's ord
   expect([contradicted, isIncomplete]).toEqual([undefined, undefined]);
   expect(rated.map(({ plan, readings }) => [plan.place, plan.raftkv.electionTicks, readings.length])).toEqual(
     [
-      ["processes", 5, 3],
-      ["processes", 25, 3],
+      ["processes", 5, 4],
+      ["processes", 25, 4],
     ],
   );
   // No follower stands for election before 25 ticks of 100 ms.

@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import { UsageError } from "../../../core/usage-error.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { parsePlan } from "../../../systems/plan.ts";
+import { FEWEST_SEEDS as FEWEST_TO_DECIDE } from "../../decide/test.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { requireRunnable } from "../../run/resolve.ts";
 import { CampaignFiles } from "../../store/campaign-files.ts";
@@ -13,16 +14,17 @@ import { candidatesIn, type TuneSettings, Tuning } from "./campaign.ts";
 import type { Conclusion } from "./conclusion.ts";
 import { valuesOf } from "./effect.ts";
 import { networksOf } from "./networks.ts";
+import { ranked } from "./order.ts";
 import { TUNINGS } from "./output.ts";
 import { pageOfTuning } from "./page/page.ts";
-import { ranked } from "./rating/order.ts";
-import type { Rated } from "./rating/rated.ts";
+import type { Rated } from "./rated.ts";
 import { DEFAULT_BUDGET_SECONDS, realSeconds } from "./simulator-limits.ts";
 import type { Candidate, Study } from "./study.ts";
 import { UnfinishedStudy } from "./unfinished.ts";
 import { named } from "./words.ts";
 
-const SEEDS = 3;
+/** With fewer seeds, real nodes could not break a limit. */
+const SEEDS = FEWEST_TO_DECIDE;
 /** A study has no result with fewer seeds. */
 const FEWEST_SEEDS = 2;
 

@@ -12,9 +12,9 @@ function concluded(fields, runs = "", outages = [1, 1]) {
     network: "lan",
     setting,
     plan: runs === "" ? { place: "processes" } : {},
-    readings: Array.from({ length: 12 }, (_, seed) => ({
+    readings: Array.from({ length: 40 }, (_, seed) => ({
       ...{ seed, validity: "valid", summary: "", fingerprint: runs[i] && runs[i] + seed },
-      samples: { latency: { value: 100 + seed }, outage: { value: (outages[i] ?? 1) * (1 + seed) } },
+      figures: { latency: { value: 100 + seed }, outage: { value: (outages[i] ?? 1) * (1 + seed) } },
     })),
   }));
   return conclude(study, measured);
@@ -63,7 +63,7 @@ it("calls no configurations equivalent that ran alike with most seeds", () => {
     ...each,
     readings: each.readings.map((reading) => ({ ...reading, fingerprint: `${reading.seed || -i}` })),
   }));
-  expect(conclude(study, measured).answer).toContain("the very same run with 11 of 12 seeds");
+  expect(conclude(study, measured).answer).toContain("the very same run with 39 of 40 seeds");
 });
 
 it("says that real runs cannot show whether a setting was exercised, unless it changed another metric", () => {

@@ -6,21 +6,20 @@
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import type { Json } from "../../../core/history/op.ts";
+import type { PlanInput } from "../../../core/plan.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { listed } from "../../../reports/html/format.ts";
-import { compareFigures, testsAmong } from "../../metrics/statistics/ratio.ts";
-import { metricOf } from "../../metrics/table.ts";
 import { isInSchedule } from "../../settings/scheduled-faults.ts";
 import { byPath } from "../../settings/spellings.ts";
-import { figuresOf } from "./figures.ts";
 import { type Exercise, MECHANISMS, mergeExercises } from "./mechanisms.ts";
+import { differencesIn } from "./questions.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
-import type { Figures } from "./words.ts";
 
 export interface Runs {
   readonly network: string;
   readonly setting: string;
+  readonly plan: PlanInput;
   readonly readings: readonly Reading[];
 }
 
@@ -184,33 +183,9 @@ function pairsIn(study: Study, all: readonly Runs[]): Pair[] {
         const isSame = seedsAlike(a, b) === Math.min(a.readings.length, b.readings.length);
         const isAnswer = paths.some((path) => counted?.includes(path));
         const seemsIdle = paths.length > 0 && paths.every(isIdle);
-        const isProof = seemsIdle && !isSame && figuresDiffer(study, a, b, all.length);
+        const isProof =
+          seemsIdle && !isSame && Object.keys(differencesIn(study, study.metrics, a, b)).length > 0;
         return { paths, isAlike: (isSame && !isAnswer) || (seemsIdle && !isProof), isProof };
       }),
   );
-}
-
-/** Whether some metric differs significantly, or by more than the margin between the ends of its two intervals. */
-function figuresDiffer({ metrics, margin, addsSeeds }: Study, a: Runs, b: Runs, count: number): boolean {
-  const figured = (runs: Runs): Runs & Figures => ({
-    ...runs,
-    ...figuresOf(metrics, runs.readings, () => true),
-  });
-  const [own, other] = [figured(a), figured(b)];
-  const criteria = {
-    margin,
-    configurations: count,
-    tests: testsAmong(count, metrics.length),
-    ignoresSmallDifferences: true,
-    looksOnce: !addsSeeds,
-  };
-  return metrics.some((name) => {
-    const [metric, mine, theirs] = [metricOf(name), own.figures[name], other.figures[name]];
-    if (mine === undefined || theirs === undefined) return false;
-    const { verdict } = compareFigures(metric, own, other, { ...criteria, better: metric.better });
-    if (verdict === "better" || verdict === "worse") return true;
-    // The interval of a maximum begins at a single run.
-    const isApart = Math.max(mine.low, theirs.low) > (1 + margin / 100) * Math.min(mine.high, theirs.high);
-    return isApart && !metric.isMaximum;
-  });
 }

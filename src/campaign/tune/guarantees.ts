@@ -6,9 +6,9 @@ import { listed } from "../../../reports/html/format.ts";
 import { guaranteesOf } from "../../../reports/scope/guarantees.ts";
 import { byPath } from "../../settings/spellings.ts";
 import { scopeOfTrial } from "../scope.ts";
-import { violationIn } from "./rating/flaws.ts";
-import type { Measurement, Rated } from "./rating/rated.ts";
-import { hasLost } from "./rating/standing.ts";
+import { violationIn } from "./flaws.ts";
+import type { Measured, Rated } from "./rated.ts";
+import { hasLost } from "./standing.ts";
 import type { Study } from "./study.ts";
 import type { GivenUp } from "./weakenings.ts";
 import { few } from "./words.ts";
@@ -17,7 +17,7 @@ import { few } from "./words.ts";
  * The guarantees that a configuration gives up, unless every configuration takes that loss from the study's base. Its runs
  * may pass their checks all the same, above all runs without faults. A configuration that broke a guarantee has lost anyway.
  */
-function lossesOf(setting: string, study: Study, measured: readonly Measurement[]): GivenUp[] {
+function lossesOf(setting: string, study: Study, measured: readonly Measured[]): GivenUp[] {
   const own = measured.filter((each) => each.setting === setting);
   if (own.some(violationIn)) return [];
   const paths = Object.keys(byPath([study.settings[setting] ?? {}]));
@@ -29,13 +29,13 @@ function lossesOf(setting: string, study: Study, measured: readonly Measurement[
   return losses.filter((loss, i) => losses.findIndex(({ guarantee }) => guarantee === loss.guarantee) === i);
 }
 
-export function withLosses(own: Rated, study: Study, measured: readonly Measurement[]): Rated {
+export function withLosses(own: Rated, study: Study, measured: readonly Measured[]): Rated {
   const givesUp = lossesOf(own.setting, study, measured).map(({ guarantee }) => guarantee);
   return givesUp.length > 0 ? { ...own, givesUp } : own;
 }
 
 /** For each configuration with a valid run, the guarantees that its runs were checked for. */
-function checkedFor(measured: readonly Measurement[]): (readonly [setting: string, names: string[]])[] {
+function checkedFor(measured: readonly Measured[]): (readonly [setting: string, names: string[]])[] {
   return [...groupBy(measured, ({ setting }) => setting)].flatMap(([setting, own]) => {
     const valid = own.flatMap(({ readings }) => readings).filter(({ validity }) => validity === "valid");
     const names = guaranteesOf(mergeScopes(valid.map(scopeOfTrial)));
@@ -44,7 +44,7 @@ function checkedFor(measured: readonly Measurement[]): (readonly [setting: strin
 }
 
 /** The scope without the guarantees that only some of the configurations were checked for, or that one gives up. */
-export function withCommonGuarantees(scope: Scope, study: Study, measured: readonly Measurement[]): Scope {
+export function withCommonGuarantees(scope: Scope, study: Study, measured: readonly Measured[]): Scope {
   const all = checkedFor(measured);
   const lost = all
     .flatMap(([setting]) => lossesOf(setting, study, measured))
@@ -62,7 +62,7 @@ export function withCommonGuarantees(scope: Scope, study: Study, measured: reado
 /** A sentence for each configuration that gives up a guarantee, or was not checked for one. The configurations that may be chosen come first. */
 export function weakerGuaranteesIn(
   study: Study,
-  measured: readonly Measurement[],
+  measured: readonly Measured[],
   rated: readonly Rated[],
 ): readonly string[] {
   const all = checkedFor(measured);

@@ -24,6 +24,6 @@ it.each([
     [goal, "latency-p99"],
   );
   const demands = { goal, limits: { "latency-p99": 100 } };
-  const { samples } = duringFaults(demands, "latency-p99", { duringFaults: incident });
-  expect(samples["latency-p99"].value).toBe(ms);
+  const { figures } = duringFaults(demands, "latency-p99", { duringFaults: incident });
+  expect(figures["latency-p99"].value).toBe(ms);
 });

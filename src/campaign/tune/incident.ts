@@ -4,18 +4,21 @@
  */
 
 import { SECOND } from "../../../core/runtime/runtime.ts";
-import type { Interval } from "../../../core/statistics.ts";
 import { longGapsIn } from "../../../core/timeline/gaps.ts";
 import { type Period, union } from "../../../core/timeline/periods.ts";
+import {
+  type Histogram,
+  histogramName,
+  type Measurement,
+  measure,
+  pooledPercentile,
+} from "../../decide/measurement.ts";
 import type { MeasuredRun } from "../../metrics/measured-run.ts";
 import { failoversIn } from "../../metrics/outages.ts";
-import { kindOf, metricOf } from "../../metrics/table.ts";
-import { figuresOf, forLimits } from "./figures.ts";
+import { kindOf, metricOf, withKinds } from "../../metrics/table.ts";
 import { asCapacities } from "./load/keeping-up.ts";
-import { type Latencies, latenciesByKind, PooledLatencies, watchLagsOf } from "./load/latencies.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
-import type { Figures } from "./words.ts";
 
 /** A fault that is over at once, such as a transfer of leadership, counts as lasting this long. */
 const SHORTEST_INCIDENT = SECOND;
@@ -25,14 +28,14 @@ type Demands = Pick<Study, "limits"> & { readonly goal?: string | undefined };
 
 export function incidentOf(measured: MeasuredRun, wanted: readonly string[]): Incident {
   const { faults, run, sentUntil } = measured;
-  const diluted = wanted.filter((name) => metricOf(name).isDiluted);
-  const partOf = (periods: readonly Period[]): Incident["all"] => ({
-    samples: asCapacities(measured.figures(diluted, periods).figures, measured, periods),
-    latencies: latenciesByKind(measured.requestsIn(periods)),
-    ...(diluted.some((name) => metricOf(name).lagPercentile) && {
-      watchLags: watchLagsOf(measured, periods),
-    }),
-  });
+  const diluted = withKinds(
+    wanted.filter((name) => metricOf(name).isDiluted),
+    measured.kinds,
+  );
+  const partOf = (periods: readonly Period[]): Incident["all"] => {
+    const { figures, histograms = {} } = measure(measured, diluted, periods);
+    return { figures: asCapacities(figures, measured, periods), histograms };
+  };
   const all = union(
     faults.map(({ from, until }) => ({
       from,
@@ -63,83 +66,42 @@ function without(periods: readonly Period[], gap: Period): Period[] {
  * that there are outages, so these do not count against a limit on requests or on their events. One on the failover or on
  * unserved requests excuses only what it counts itself: no outage without an election, and no request that was served late.
  */
-export function duringFaults({ limits, goal }: Demands, metric: string, reading: Reading): Reading {
+export function duringFaults({ limits, goal }: Demands, metric: string, reading: Reading): Measurement {
   const { ofRequests, lagPercentile, percentile } = metricOf(metric);
-  const { duringFaults: incident } = reading;
-  if (incident === undefined) return { ...reading, samples: {} };
+  const { seed, duringFaults: incident } = reading;
+  if (incident === undefined) return { seed, figures: {} };
   const demands = [...Object.keys(limits), ...(goal === undefined ? [] : [goal])];
   const accepted = demands.filter(
     (name) => (ofRequests || lagPercentile !== undefined) && metricOf(name).awaits === "outage",
   );
-  if (accepted.some((name) => name !== "failover")) return { ...reading, ...incident.outsideOutages };
+  if (accepted.some((name) => name !== "failover")) return { seed, ...incident.outsideOutages };
   const all = (accepted.length > 0 && incident.outsideFailovers) || incident.all;
-  const whole = { ...reading, ...all };
   const counting = demands.filter((name) => name.startsWith("unserved"));
-  if (percentile === undefined || counting.length === 0) return whole;
-  const latencies = withoutLostInOutages({ ...incident, all }, (f) =>
+  const figure = all.figures[metric];
+  if (percentile === undefined || counting.length === 0 || figure === undefined) return { seed, ...all };
+  const histogram = withoutLostInOutages({ ...incident, all }, kindOf(metric), (f) =>
     counting.some((name) => f === (kindOf(name) ?? f)),
   );
-  const value = new PooledLatencies([latencies], kindOf(metric)).percentile(percentile);
-  // The percentile is not a number if no request is left, and infinite if it still lies among the lost requests.
-  const samples = Number.isNaN(value) ? {} : value === Infinity ? whole.samples : { [metric]: { value } };
-  return { ...whole, latencies, samples };
+  if (histogram.length === 0) return { seed, figures: {} };
+  const value = pooledPercentile([histogram], percentile);
+  return {
+    seed,
+    figures: { [metric]: value < Infinity ? { value } : figure },
+    histograms: { [histogramName(metricOf(metric))]: histogram },
+  };
 }
 
-/** The latencies during the faults, without the requests of the excused kinds that got no response in an outage. */
+/** The latencies of one `kind` or of all during the faults, without the excused requests that got no response in an outage. */
 function withoutLostInOutages(
   { all, outsideOutages }: Incident,
+  kind: string | undefined,
   isExcused: (f: string) => boolean,
-): Latencies {
-  return Object.fromEntries(
-    Object.entries(all.latencies).map(([f, buckets]) => {
-      const lost = (isExcused(f) ? outsideOutages : all).latencies[f]?.filter(([ms]) => ms === null) ?? [];
-      return [f, [...buckets.filter(([ms]) => ms !== null), ...lost]];
-    }),
-  );
-}
-
-/** Replaces the figure of the whole load wherever the figure during the faults does worse against its limit. */
-export function withIncident(
-  study: Study,
-  whole: Figures,
-  readings: readonly Reading[],
-  needsInterval: (metric: string) => boolean,
-): Figures {
-  let known = whole;
-  for (const [metric, limit] of Object.entries(study.limits)) {
-    const parts = readings.map((reading) => duringFaults(study, metric, reading));
-    const own = forLimits(
-      study,
-      figuresOf([metric], parts, (name) => name === metric && needsInterval(name)),
-      parts.length,
-    );
-    const [ofLoad, during] = [whole.figures[metric], own.figures[metric]];
-    const severity = ({ low, value, high }: Interval, { lowerBounds }: Figures): number => {
-      // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.
-      const isOpen = lowerBounds?.includes(metric);
-      return [low, value, isOpen ? Infinity : high].filter((each) =>
-        metricOf(metric).better === "less" ? each > limit : each < limit,
-      ).length;
-    };
-    if (!ofLoad || !during || severity(during, own) <= severity(ofLoad, whole)) continue;
-    const others = (known.lowerBounds ?? []).filter((each) => each !== metric);
-    known = {
-      ...known,
-      figures: { ...known.figures, [metric]: during },
-      lowerBounds: own.lowerBounds?.includes(metric) ? [...others, metric] : others,
-      duringFaults: [...(known.duringFaults ?? []), metric],
-    };
-  }
-  return known;
-}
-
-/** The runs, or their parts, from which the figure of this metric comes. */
-export function readingsBehind(
-  study: Study,
-  metric: string,
-  own: Figures & { readonly readings: readonly Reading[] },
-): readonly Reading[] {
-  return own.duringFaults?.includes(metric)
-    ? own.readings.map((each) => duringFaults(study, metric, each))
-    : own.readings;
+): Histogram {
+  return Object.entries(all.histograms ?? {}).flatMap(([name, buckets]) => {
+    const f = kindOf(name);
+    if (f === undefined || f !== (kind ?? f)) return [];
+    const lost =
+      (isExcused(f) ? outsideOutages : all).histograms?.[name]?.filter(([ms]) => ms === null) ?? [];
+    return [...buckets.filter(([ms]) => ms !== null), ...lost];
+  });
 }

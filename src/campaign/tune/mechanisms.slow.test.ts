@@ -45,7 +45,7 @@ it("counts the watches that compactions have ended, although the study has not a
   const base = { ...load, faults: ["kill"], faultSchedule, raftkv: { snapshotEvery: 10, catchUpEntries: 2 } };
   const { answer, rated } = await studied({ "workloadOptions.compactions": [0, 0.4] }, base);
   const ended = rated.map(({ readings }) =>
-    readings.some(({ samples }) => samples["watches-compacted"].value > 0),
+    readings.some(({ figures }) => figures["watches-compacted"].value > 0),
   );
   expect(ended).toEqual([false, true]);
   expect(answer).toMatch(/compactions=0.4, compactions ended \d+ watch/);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { figuresOf } from "./figures.ts";
 import { outagesByFault, withLimitOnLongestOutage } from "./outages.ts";
-import { rate } from "./rating/rate.ts";
+import { rate } from "./rate.ts";
 import { parseStudy } from "./study.ts";
 
 const studyOf = (fields) =>
@@ -16,7 +16,7 @@ function run(lengths, seed = 0) {
     seed,
     validity: "valid",
     summary: "",
-    samples: { outage: { value: mean }, "longest-outage": { value: Math.max(...lengths) } },
+    figures: { outage: { value: mean }, "longest-outage": { value: Math.max(...lengths) } },
     outages: lengths.map((seconds, entry) => ({ fault: "kill", entry, seconds })),
   };
 }
@@ -37,7 +37,7 @@ it("a study that limits the mean shows the mean once", () => {
 });
 
 it("the longest outage of a configuration is that of its worst run", () => {
-  const { figures } = figuresOf(["longest-outage"], [run([0.5]), run([1.6]), run([0.5])], () => true);
+  const { figures } = figuresOf(["longest-outage"], [run([0.5]), run([1.6]), run([0.5])]);
   expect(figures["longest-outage"]).toMatchObject({ value: 1.6, low: 1.6 });
 });
 
@@ -66,21 +66,4 @@ it("the typical outage of a fault is a lower bound if its unfinished outages can
       [1, 2, 3].map((seconds) => ({ fault: "kill", seconds, isLowerBound: unfinished.includes(seconds) })),
     )[0].isTypicalLowerBound;
   expect([isBound(), isBound(3), isBound(1)]).toEqual([undefined, undefined, true]);
-});
-
-it.each([
-  [{ value: 1 }, [true, false]],
-  [{ value: 1, isUnfinished: true }, [false, false]],
-])("marks as Pareto-optimal only what is so for every value: %j against 2 s", (sample, expected) => {
-  const measured = Object.entries({ a: sample, b: { value: 2 } }).map(([setting, outage]) => ({
-    ...{ network: "lan", setting, plan: {} },
-    readings: Array.from({ length: 8 }, (_, seed) => ({
-      seed,
-      validity: "valid",
-      summary: "",
-      samples: { outage },
-    })),
-  }));
-  const rated = rate(studyOf({ goal: "outage", seeds: 8 }), measured, false);
-  expect(rated.map(({ pareto }) => pareto)).toEqual(expected);
 });

@@ -16,7 +16,7 @@ const readings = (outage: number): Reading[] =>
     seed,
     validity: "valid",
     summary: "",
-    samples: { outage: { value: outage + seed / 10 } },
+    figures: { outage: { value: outage + seed / 10 } },
   }));
 
 it("answers first, names what is worse, and takes no setting for markup", async () => {
@@ -38,9 +38,7 @@ it("answers first, names what is worse, and takes no setting for markup", async 
   const [header = "", rest = ""] = page.split("</header>");
   expect(header).toMatch(/Which one\?.*<h1>Use quick: the mean outage is <span>1.35 s<\/span>, against/s);
   expect(header).toMatch(/--set raftkv.electionTicks=5 --set \S+client=\S+n1 n2/s);
-  expect(rest).toMatch(
-    /worse: 3.96× the mean outage.*97.5% confidence interval.*>mean outage \(s\)<\/text>/s,
-  );
+  expect(rest).toMatch(/worse: 3.96× the mean outage.*confidence interval.*>mean outage \(s\)<\/text>/s);
   expect(page).not.toContain("<script>alert");
 });
 
@@ -110,12 +108,12 @@ it("says what it will do, and explains the figures of an interrupted study", asy
   );
   const shares = { lost: 0.3, rejected: 0.1, waited: 0, heldBack: 0 };
   const load = { rate: 10, clients: 5, timeout: 5, requests: 100, isOpenLoop: true, ...shares };
-  const samples = { unserved: { value: 40 }, "latency-p99": { value: 5_000, isUnfinished: true } };
+  const figures = { unserved: { value: 40 }, "latency-p99": { value: 5_000, isUnfinished: true } };
   const measured = ["a", "b"].map((setting, i) => ({
     ...{ network: "lan", setting, plan: {} },
     readings: readings(1 + 4 * i)
       .slice(0, 2)
-      .map((each) => ({ ...each, load, samples: { ...each.samples, ...samples } })),
+      .map((each) => ({ ...each, load, figures: { ...each.figures, ...figures } })),
   }));
   const summary = await pageOfTuning(conclude(study, measured, true, { place: "docker" }), builtins);
   const [header, rest] = renderPage(summary, String).split("The answer in full");
@@ -123,7 +121,7 @@ it("says what it will do, and explains the figures of an interrupted study", asy
     "Undecided: the mean outage",
     "interrupted after 2 of 8 runs each",
     "Every run had --place docker.",
-    "About 7 runs each would decide",
+    "More runs may decide: add --trials 40",
   ])
     expect(header).toContain(text);
   expect(rest).toContain(
@@ -143,7 +141,7 @@ it.each([
     ...{ network: "lan", setting: `${i}`, plan: {}, networkFaults: [] },
     readings: readings(1).map((each) => ({
       ...each,
-      samples: { outage: { value: factor * (1 + each.seed) } },
+      figures: { outage: { value: factor * (1 + each.seed) } },
     })),
   }));
   const page = renderPage(await pageOfTuning(conclude(study, measured), builtins), String);
@@ -160,7 +158,7 @@ it("plots the single runs first if they fall into two groups, and gives the size
     ...{ network: "lan", setting, plan: {} },
     readings: readings(1).map((each) => ({
       ...each,
-      samples: { outage: { value: each.seed / 100 + (i === 1 && each.seed < 3 ? 9 : 1) } },
+      figures: { outage: { value: each.seed / 100 + (i === 1 && each.seed < 3 ? 9 : 1) } },
     })),
   }));
   const page = renderPage(await pageOfTuning(conclude(study, measured), builtins), String);

@@ -7,12 +7,12 @@ import { type Summary, span, type TestCase } from "../output/summary.ts";
 import { MORE_TIME } from "../scope.ts";
 import { asksForLimits } from "./answer/conditions.ts";
 import { Conclusion } from "./conclusion.ts";
+import { isUnchecked, serverLimitIn, violationIn } from "./flaws.ts";
 import { isAlone } from "./impossible.ts";
 import { detailsOf } from "./page/details.ts";
 import { overviewOf, repeatWord, wasInterrupted } from "./page/overview.ts";
-import { isUnchecked, serverLimitIn, violationIn } from "./rating/flaws.ts";
-import type { Rated } from "./rating/rated.ts";
-import { isOpen } from "./rating/standing.ts";
+import type { Rated } from "./rated.ts";
+import { isOpen } from "./standing.ts";
 import type { Study } from "./study.ts";
 import { isLateViolation } from "./unfinished.ts";
 

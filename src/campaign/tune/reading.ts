@@ -1,12 +1,11 @@
 /** What one trial of a study has measured, as it travels from a worker and stands in a journal. */
 import { z } from "zod";
+import { MeasurementFields } from "../../decide/measurement.ts";
 import { StoredFinding } from "../../findings/sightings.ts";
-import { Figure } from "../../metrics/metric.ts";
 import { TrialResultFields } from "../trial.ts";
 import { ServerLimit } from "./causes/server-limits.ts";
 import { Ceiling, StepLoad } from "./load/capacity.ts";
 import { ErrorCount } from "./load/errors.ts";
-import { Latencies } from "./load/latencies.ts";
 import { Curves, LoadFigures } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
 import { InjectionOutage } from "./outages.ts";
@@ -14,17 +13,12 @@ import { Server } from "./server.ts";
 import { GivenUp } from "./weakenings.ts";
 
 /** What a run has measured in a part of its load. */
-const Part = z
-  .object({
-    samples: z.record(z.string(), Figure).readonly(),
-    latencies: Latencies,
-    watchLags: Latencies.exactOptional(),
-  })
-  .readonly();
+const Part = MeasurementFields.pick({ figures: true, histograms: true }).readonly();
 
 /** One run of a candidate. The conclusion has only the scope, the load and the curves of all runs together. */
 export const Reading = z
   .object({
+    ...MeasurementFields.shape,
     ...TrialResultFields.pick({
       validity: true,
       summary: true,
@@ -38,7 +32,6 @@ export const Reading = z
     unreachedLimits: z.array(z.string()).readonly().exactOptional(),
     /** The TTL in seconds that the server granted instead of a shorter one. */
     raisedTtl: z.number().exactOptional(),
-    seed: z.number(),
     /** Only the first run of a configuration has it. */
     server: Server.exactOptional(),
     /** The guarantees that its settings give up. Only the first run of a configuration has them, too. */
@@ -51,25 +44,18 @@ export const Reading = z
     stored: StoredFinding.exactOptional(),
     /** In a conclusion, the path of its report, if it was stored. */
     report: z.string().exactOptional(),
-    samples: z.record(z.string(), Figure).readonly(),
-    /** For the metrics of the study that the run could not see: the reason, and the remedy. */
-    missing: z.record(z.string(), z.string()).readonly().exactOptional(),
     /** Set if the budget or an interruption has kept its figures from being compared. */
     isLate: z.boolean().exactOptional(),
     /** The outage of each injected fault. Missing in a run without faults. */
     outages: z.array(InjectionOutage).readonly().exactOptional(),
-    /** Missing in a conclusion. */
-    load: LoadFigures.exactOptional(),
     /** Both are missing in a conclusion. */
-    latencies: Latencies.exactOptional(),
+    load: LoadFigures.exactOptional(),
     errors: z.array(ErrorCount).readonly().exactOptional(),
     /** The time of the scheduled faults, with and without its outages or, if it measures those, its failovers. */
     duringFaults: z
       .object({ all: Part, outsideOutages: Part, outsideFailovers: Part.exactOptional() })
       .readonly()
       .exactOptional(),
-    /** The lags of the run's watch events. Missing if the study does not ask for them. */
-    watchLags: Latencies.exactOptional(),
     curves: Curves.exactOptional(),
     /** If the load was raised in steps: the step that gave the capacity or a violation, and what ended the search early. */
     capacity: z.object({ load: StepLoad, ceiling: Ceiling.optional() }).readonly().exactOptional(),

@@ -7,7 +7,7 @@ import { isThroughput, metricOf } from "../../metrics/table.ts";
 import type { Skipped } from "./impossible.ts";
 import type { Ceiling } from "./load/capacity.ts";
 import { onMovingOn } from "./load/moving-on.ts";
-import type { Rated } from "./rating/rated.ts";
+import type { Rated } from "./rated.ts";
 import type { Study } from "./study.ts";
 import { few, figure } from "./words.ts";
 
@@ -182,7 +182,7 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): Rema
     ),
   );
   const overLimit = ramped.filter(({ readings }) =>
-    readings.some(({ samples }) => metrics.some((name) => isThroughput(name) && samples[name]?.value === 0)),
+    readings.some(({ figures }) => metrics.some((name) => isThroughput(name) && figures[name]?.value === 0)),
   );
   const warnings = [
     isLimited &&

@@ -5,7 +5,7 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import { metricOf } from "../../metrics/table.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import { resolve } from "../../run/resolve.ts";
-import { decisive } from "./rating/order.ts";
+import { decisive } from "./order.ts";
 import type { Candidate, Study } from "./study.ts";
 
 /** The start of a neighbour may hold a node up for tens of milliseconds, which only a far longer timeout does not notice. */

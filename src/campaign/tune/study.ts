@@ -6,6 +6,7 @@ import { RegionOptions } from "../../../core/plan/regions.ts";
 import { combinations, type PlanInput, parse, suggestion } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { parsePlan } from "../../../systems/plan.ts";
+import { LOOKS } from "../../decide/race.ts";
 import { MARGIN } from "../../metrics/metric.ts";
 import { findMetric, isThroughput, metricOf, metrics } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -121,7 +122,14 @@ export function parseStudy(value: unknown, source: string): Study {
     throw new UsageError(
       `${source}: addsSeeds: a study of one configuration has nothing to decide; give it limits, or another configuration`,
     );
-  const study = { ...given, limits, ...(addsSeeds && { addsSeeds }), networks: networkNames(given, source) };
+  const seeds = addsSeeds ? ((value as StudyInput).seeds ?? LOOKS[0]) : given.seeds;
+  const study = {
+    ...given,
+    limits,
+    seeds,
+    ...(addsSeeds && { addsSeeds }),
+    networks: networkNames(given, source),
+  };
   const used = [...Object.keys(limits), ...(goal === undefined ? [] : [goal])];
   const { base, vary, networks: where } = study;
   const listed = Object.values(study.settings).map((paths) => ({ shared: [base, paths], vary: { where } }));

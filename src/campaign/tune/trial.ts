@@ -9,6 +9,7 @@ import type { Run } from "../../../core/runner/run.ts";
 import { mergeScopes } from "../../../core/scope.ts";
 import { storyOf } from "../../../reports/explain/story.ts";
 import { parsePlan } from "../../../systems/plan.ts";
+import { measure } from "../../decide/measurement.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { MeasuredRun } from "../../metrics/measured-run.ts";
 import { unservedAmong } from "../../metrics/served.ts";
@@ -26,7 +27,6 @@ import { duringFaults, incidentOf } from "./incident.ts";
 import { findCapacity, type Step } from "./load/capacity.ts";
 import { errorsOf } from "./load/errors.ts";
 import { asCapacities } from "./load/keeping-up.ts";
-import { latenciesByKind, watchLagsOf } from "./load/latencies.ts";
 import { type Curve, curvesOf, hasSchedule, loadFiguresOf } from "./load/profile.ts";
 import { raisedTtlIn } from "./load/raised-ttl.ts";
 import { exercisesIn, mergeExercises } from "./mechanisms.ts";
@@ -104,14 +104,14 @@ async function withCapacity(
   });
   const broken = steps.find(({ reading }) => reading.validity === "invalid");
   const { stored: _, serverLimit: __, ...unstored } = first.reading;
-  const withThroughputs = <Part extends Pick<Reading, "samples">>(part: Part, ofBest: Part): Part => {
-    const throughputs = Object.entries(ofBest.samples)
+  const withThroughputs = <Part extends Pick<Reading, "figures">>(part: Part, ofBest: Part): Part => {
+    const throughputs = Object.entries(ofBest.figures)
       .filter(([metric]) => isThroughput(metric))
       .map(([metric, { value }]) => [
         metric,
         { value: best.keepsLimits ? value : 0, ...(ceiling && { isUnfinished: true }) },
       ]);
-    return { ...part, samples: { ...part.samples, ...Object.fromEntries(throughputs) } };
+    return { ...part, figures: { ...part.figures, ...Object.fromEntries(throughputs) } };
   };
   const [incident, incidentOfBest] = [first.reading.duringFaults, best.reading.duringFaults];
   const byLoad = (y: (step: MeasuredStep) => number | undefined): Curve =>
@@ -119,7 +119,7 @@ async function withCapacity(
   const fingerprints = steps.flatMap(({ reading }) => reading.fingerprint ?? []);
   return {
     ...(broken ? { ...unstored, ...verdictOf(broken.reading) } : first.reading),
-    samples: withThroughputs(first.reading, best.reading).samples,
+    figures: withThroughputs(first.reading, best.reading).figures,
     ...(incident &&
       incidentOfBest && {
         duringFaults: {
@@ -180,9 +180,9 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   const measured = new MeasuredRun(run);
   // A comparison of two studies checks some metrics whatever the studies have asked for.
   const always = withLeaderChanges(COMPARED.map(({ name }) => name));
-  const all = measured.figures([...withKinds(wanted, measured.kinds), ...always, "watches-compacted"]);
-  const samples = asCapacities(all.figures, measured);
-  const missing = Object.entries(all.missing).filter(([metric]) => wanted.includes(metric));
+  const all = measure(measured, [...withKinds(wanted, measured.kinds), ...always, "watches-compacted"]);
+  const figures = asCapacities(all.figures, measured);
+  const missing = Object.entries(all.missing ?? {}).filter(([metric]) => wanted.includes(metric));
   const headline = stored && headlineOf(stored, context.project);
   const serverLimit = serverLimitOf(run);
   const reading: Reading = {
@@ -191,9 +191,9 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
       server: serverOf(plan, context.project),
       givenUp: givenUpBy(plan, context.project),
     }),
-    samples,
+    figures,
     ...(missing.length > 0 && { missing: Object.fromEntries(missing) }),
-    ...("outage" in samples && { outages: outagesOfRun(measured, plan) }),
+    ...("outage" in figures && { outages: outagesOfRun(measured, plan) }),
     validity,
     summary,
     ...(headline && { headline: `${headline}${stepBeforeViolation(run)}` }),
@@ -204,9 +204,8 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     ...(assertions && { assertions }),
     faults: run.result.faults.map(faultCountOf),
     load: loadFiguresOf(measured, run.heldBack ?? 0),
-    latencies: latenciesByKind(measured.requests),
+    ...(all.histograms && { histograms: all.histograms }),
     ...(hasSchedule(plan) && { duringFaults: incidentOf(measured, wanted) }),
-    ...(wanted.some((name) => metricOf(name).lagPercentile) && { watchLags: watchLagsOf(measured) }),
     errors: errorsOf(unservedAmong(measured.requests), run.history),
     curves: curvesOf(measured, plan),
     mechanisms: exercisesIn(measured, plan, systemOf(plan, context.project)),
@@ -229,7 +228,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     rejected: (reading.load?.rejected ?? 0) + (reading.load?.conflicted ?? 0),
     responseTime: responseTimes / Math.max(1, served.length),
     keepsLimits: Object.entries(limits).every(([metric, limit]) =>
-      [samples[metric], duringFaults({ limits }, metric, reading).samples[metric]].every(
+      [figures[metric], duringFaults({ limits }, metric, reading).figures[metric]].every(
         // A limit on the throughput is a minimum, which a higher load may still reach.
         (sample) =>
           sample === undefined ||

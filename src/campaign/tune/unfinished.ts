@@ -30,12 +30,11 @@ export function withoutFigures({
   load: _,
   curves: __,
   fingerprint: ___,
-  latencies: _latencies,
+  histograms: _histograms,
   duringFaults: _duringFaults,
-  watchLags: _watchLags,
   errors: _errors,
   outages: _outages,
   ...reading
 }: Reading): Reading {
-  return { ...reading, samples: {}, isLate: true };
+  return { ...reading, figures: {}, isLate: true };
 }

@@ -2,7 +2,7 @@
 import { groupBy } from "../../../core/history/group.ts";
 import { listed } from "../../../reports/html/format.ts";
 import { MECHANISMS } from "./mechanisms.ts";
-import type { Rated } from "./rating/rated.ts";
+import type { Rated } from "./rated.ts";
 import { few, figure } from "./words.ts";
 
 export interface Untested {

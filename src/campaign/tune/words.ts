@@ -5,8 +5,6 @@ import type { Json } from "../../../core/history/op.ts";
 import { Interval, sumOf } from "../../../core/statistics.ts";
 import { amount, counted } from "../../../reports/html/format.ts";
 import type { Figure } from "../../metrics/metric.ts";
-import { provisoFor } from "../../metrics/statistics/rare.ts";
-import type { Comparison } from "../../metrics/statistics/ratio.ts";
 import { findMetric, metricOf } from "../../metrics/table.ts";
 import { nounOf, withUnit } from "../../metrics/words.ts";
 import type { Reading } from "./reading.ts";
@@ -34,10 +32,6 @@ export function figure(value: number): string {
   return size >= 100 || size === 0
     ? String(Math.round(value))
     : String(Number(value.toPrecision(size < 1 ? 2 : 3)));
-}
-
-function factor(ratio: number): string {
-  return ratio === Infinity ? "∞" : figure(ratio);
 }
 
 /** The value of a setting, which a configuration may have left out. */
@@ -105,7 +99,7 @@ export function subjectOf(metric: string): string {
   return `${median}${nounOf(metric)}`;
 }
 
-type Sampled = Figures & { readonly readings?: readonly Pick<Reading, "samples">[] };
+type Sampled = Figures & { readonly readings?: readonly Pick<Reading, "figures">[] };
 
 /** "1.3 s", "9 in 7 runs", "at least 500/s", or "over the timeout". */
 export function measure(metric: string, known: Sampled): string {
@@ -121,7 +115,7 @@ export function measure(metric: string, known: Sampled): string {
 /** For a metric that counts events: their number, and what that number is out of. A rate alone hides how few they were. */
 function countOf(metric: string, { figures, readings = [] }: Sampled): string | undefined {
   const { unit } = metricOf(metric);
-  const samples = readings.flatMap(({ samples }) => samples[metric] ?? []);
+  const samples = readings.flatMap((run) => run.figures[metric] ?? []);
   const exposures = samples.map(({ exposure }) => (unit === "/run" ? 1 : (exposure ?? Number.NaN)));
   const count = Math.round(sumOf(samples.map(({ value }, i) => value * (exposures[i] as number))));
   if (samples.length === 0 || Number.isNaN(count)) return undefined;
@@ -142,9 +136,6 @@ export function named(metric: string, known: Sampled): string {
   return `${metric} ${measure(metric, known)}`;
 }
 
-/** One or two pairs of runs give less confidence than this. */
-const LEAST_CONFIDENCE = 0.75;
-
 /** An advised budget has this much room for slower runs. */
 export const RESERVE = 1.3;
 
@@ -152,34 +143,4 @@ export const RESERVE = 1.3;
 export function budgetText(seconds: number): string {
   if (seconds > 3 * 3_600) return `${Math.ceil(seconds / 3_600)}h`;
   return seconds > 120 ? `${Math.ceil(seconds / 60)}m` : `${5 * Math.ceil(seconds / 5)}s`;
-}
-
-/** Nobody waits for more seeds than this. */
-export const MOST_ADVISED_SEEDS = 200;
-
-/** "; about 20 runs each would decide", or nothing if no number of runs would. */
-function moreRuns(needed = Infinity): string {
-  if (!Number.isFinite(needed)) return "";
-  return needed > MOST_ADVISED_SEEDS
-    ? "; the difference is too small to tell"
-    : `; about ${needed} runs each would decide`;
-}
-
-/** "2.1× the outage (97.5% confidence interval 0.9 to 3.4); about 20 runs each would decide". */
-export function compared(study: Study, comparison: Comparison, own: Sampled, best: Sampled): string {
-  const { goal = "" } = study;
-  const { ratio, confidence, seedsNeeded } = comparison;
-  if (Number.isNaN(ratio.value))
-    return own.figures[goal]?.value === 0
-      ? `${named(goal, own)} in every run`
-      : `no seed measured ${goal} above 0, so there is no ratio; use longer runs`;
-  const [shown, more] = [shownRatio(goal, own, best), moreRuns(seedsNeeded)];
-  if (ratio.low === 1 && ratio.high === 1) return `the same ${nounOf(goal)} with every seed${more}`;
-  const isBound = [own, best].some(({ lowerBounds }) => lowerBounds?.includes(goal));
-  if (!Number.isFinite(shown * ratio.value) || isBound) return `${named(goal, own)}${more}`;
-  if (confidence < LEAST_CONFIDENCE)
-    return `${named(goal, own)} (too little data for a confidence interval)${more}`;
-  const times = factor(shown) === "1" ? "about the same" : `${factor(shown)}× the`;
-  const proviso = provisoFor(Math.min(own.readings?.length ?? 0, best.readings?.length ?? 0));
-  return `${times} ${nounOf(goal)} (${Math.floor(1_000 * confidence) / 10}% confidence interval ${factor(ratio.low)} to ${factor(ratio.high)}${proviso})${more}`;
 }

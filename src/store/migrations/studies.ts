@@ -1,5 +1,5 @@
 /** The result of a study. It keeps the ratings that its own release gave. */
-import { type Fields, within } from "./fields.ts";
+import { type Fields, renamed, within } from "./fields.ts";
 import { FIRST_METHODS } from "./methods.ts";
 import { faultCountFrom1, withScope } from "./scopes.ts";
 
@@ -21,6 +21,33 @@ export function studyFrom1(stored: Fields): Fields {
     rated,
     confirmation: (confirmation) => within(confirmation, { rated }),
   });
+}
+
+/** The figures of a run get the name that they have everywhere, and what only the former statistics used is dropped. */
+export function studyFrom2(stored: Fields): Fields {
+  const { goal, limits = {} } = stored.study ?? {};
+  const rated = ({ pareto: _, missedShare: __, ...each }: Fields): Fields => ({
+    ...within(each, {
+      readings: (reading) => renamed(reading, "samples", "figures"),
+      comparison: ({ verdict }) => ({ verdict }),
+    }),
+    ...(each.keepsLimits === undefined && openLimitsIn(each.figures ?? {}, limits)),
+  });
+  // The comparisons with a baseline were stored only as the words of the answer.
+  const hadBaseline = goal === undefined && Object.keys(limits).length === 0 && stored.rated?.length > 1;
+  return {
+    ...within(stored, { rated, confirmation: (confirmation) => within(confirmation, { rated }) }),
+    ...(hadBaseline && { remarks: [...(stored.remarks ?? []), `The stored answer is: ${stored.answer}`] }),
+  };
+}
+
+/** A limit was open if it lay within the figure's interval. A figure of 0 was rated "none seen" instead. JSON has null for no end. */
+function openLimitsIn(figures: Fields, limits: Fields): Fields {
+  const openLimits = Object.keys(limits).filter((metric) => {
+    const { value = 0, low, high } = figures[metric] ?? {};
+    return value !== 0 && (low ?? -Infinity) <= limits[metric] && limits[metric] < (high ?? Infinity);
+  });
+  return openLimits.length > 0 ? { openLimits } : {};
 }
 
 function readingFrom1(reading: Fields): Fields {

@@ -7,7 +7,7 @@ import { findingFrom1, laterScriptsFrom1 } from "./findings.ts";
 import { begunNightFrom1, figuresFrom1, nightFrom1, readingsFrom1, trialFrom1 } from "./nights.ts";
 import { comparisonFrom1, searchFrom1 } from "./outcomes.ts";
 import { causeFrom1, resultFrom1 } from "./runs.ts";
-import { studyFrom1 } from "./studies.ts";
+import { studyFrom1, studyFrom2 } from "./studies.ts";
 
 export const MIGRATIONS = {
   /** result.json of a run. */
@@ -31,7 +31,7 @@ export const MIGRATIONS = {
   /** The file of `--save-reference`. */
   figures: [figuresFrom1],
   /** tuning.json, and the output of `tune --json`. */
-  study: [studyFrom1],
+  study: [studyFrom1, studyFrom2],
   /** summary.json of a hunt or an exploration. */
   search: [searchFrom1],
   /** summary.json of `suite --against`. */

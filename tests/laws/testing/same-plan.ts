@@ -155,9 +155,9 @@ async function expectOfStudy(
     else if (isDisqualified) expect([standing, codeOf(summary)]).toEqual(["doubtful", 2]);
     else if (runs.every(passes)) expect(standing).toBe("measured");
     for (const [i, { latency, unserved }] of runs.map((run) => figuresOfRun(run).figures).entries()) {
-      expect(readings[i]?.samples.unserved?.value).toBe(unserved);
+      expect(readings[i]?.figures.unserved?.value).toBe(unserved);
       // A study charges a failed request with its timeout, and a night with the time that the request took.
-      if (unserved === 0) expect(readings[i]?.samples.latency?.value).toBe(latency);
+      if (unserved === 0) expect(readings[i]?.figures.latency?.value).toBe(latency);
     }
   }
   if (!study.vacuous && parts.every(({ runs }) => runs.every(passes))) expect(codeOf(summary)).toBe(0);

@@ -5,16 +5,15 @@ import { counted, listed } from "../../../../reports/html/format.ts";
 import { noDataFor } from "../../../metrics/table.ts";
 import { SERVER_LIMITS } from "../causes/server-limits.ts";
 import type { Conclusion } from "../conclusion.ts";
+import { isUnchecked, serverLimitIn, violationIn } from "../flaws.ts";
 import { isAlone } from "../impossible.ts";
-import { axesOf, mentionOf, namesOf, shortPath } from "../labels.ts";
-import { isUnchecked, serverLimitIn, violationIn } from "../rating/flaws.ts";
-import { leading, ranked } from "../rating/order.ts";
-import type { Rated } from "../rating/rated.ts";
+import { mentionOf, namesOf, shortPath } from "../labels.ts";
+import { leading, ranked } from "../order.ts";
+import type { Rated } from "../rated.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
 import { untestedAmong } from "../untested.ts";
 import { figure, measure, subjectOf } from "../words.ts";
-import { effectsOn } from "./axes.ts";
 import { answerByBaseline } from "./changes.ts";
 import { type Decision, decide, decideByGoal } from "./decision.ts";
 import { answerByGoal } from "./goal.ts";
@@ -42,11 +41,7 @@ export function answerFor(results: Results, network: string): Answer {
     secondsPerSeed,
     isOutOfTime: outOfTime !== undefined,
   });
-  const { goal } = study;
-  if (goal !== undefined) {
-    const effects = axesOf(study).length > 1 ? effectsOn(goal, study, all) : [];
-    return { ...answer, details: [...(answer.details ?? []), ...effects] };
-  }
+  if (study.goal !== undefined) return answer;
   const sizes = freeSizes(all).join(" or ");
   if (sizes === "") return answer;
   return {
@@ -58,17 +53,14 @@ export function answerFor(results: Results, network: string): Answer {
 function worded(decision: Decision, context: Context): Answer {
   const { study, all } = context;
   switch (decision.kind) {
-    case "baseline": {
-      const effects = study.metrics.flatMap((metric) => effectsOn(metric, study, all));
-      return { ...answerByBaseline(context), details: [range(study, all), ...effects] };
-    }
+    case "baseline":
+      return { ...answerByBaseline(context), details: [range(study, all)] };
     case "threshold":
-    case "unseen":
     case "limits": {
       const answer = answerByLimits(decision, context);
       if (study.goal === undefined) return answer;
       // The best configuration is often just the most generous, and the question is which is enough.
-      const [byGoal, ...rest] = inFull(answerByGoal(decideByGoal(study.goal, study, all), context));
+      const [byGoal, ...rest] = inFull(answerByGoal(decideByGoal(study.goal, all), context));
       return { ...answer, details: [...(answer.details ?? []), `By the goal alone: ${byGoal}`, ...rest] };
     }
     case "contradicted":

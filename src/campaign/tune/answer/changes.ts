@@ -1,16 +1,23 @@
 /** The answer of a study without a goal or limits: what is worse or better than in the first configuration. */
 import { capital, listed } from "../../../../reports/html/format.ts";
-import { baselineOf, type Change, changesOf, isSound, isUndecided, suspectsAmong } from "../baseline.ts";
+import {
+  baselineOf,
+  changesOf,
+  isSound,
+  isUndecided,
+  type MetricChange,
+  suspectsAmong,
+} from "../baseline.ts";
 import { axesOf, mentionOf, namesOf } from "../labels.ts";
-import { leading } from "../rating/order.ts";
-import type { Rated } from "../rating/rated.ts";
-import { few, measure, subjectOf } from "../words.ts";
-import { type Answer, type Context, contrast, effortToDecide, isOutOfReach, knownRatio } from "./phrases.ts";
+import { leading } from "../order.ts";
+import type { Rated } from "../rated.ts";
+import { measure, subjectOf } from "../words.ts";
+import { type Answer, type Context, contrast, effortToDecide } from "./phrases.ts";
 
 export function answerByBaseline(context: Context): Answer {
   const { study, all } = context;
   const baseline = baselineOf(study, all);
-  const changes = all.flatMap((each) => changesOf(study, each, all));
+  const changes = all.flatMap(changesOf);
   if (baseline === undefined || changes[0] === undefined) {
     const only = all.find(isSound);
     const metric = only && leading(study, [only]);
@@ -20,10 +27,11 @@ export function answerByBaseline(context: Context): Answer {
         : "No figures could be compared",
     };
   }
-  const owners = (some: readonly Change[]): Rated[] => [...new Set(some.map(({ own }) => own))];
-  const nouns = (some: readonly Change[]): string =>
+  const owners = (some: readonly MetricChange[]): Rated[] => [...new Set(some.map(({ own }) => own))];
+  const nouns = (some: readonly MetricChange[]): string =>
     listed([...new Set(some.map(({ metric }) => `the ${subjectOf(metric)}`))]);
-  const having = (wanted: Change["verdict"]): Change[] => changes.filter(({ verdict }) => verdict === wanted);
+  const having = (wanted: MetricChange["verdict"]): MetricChange[] =>
+    changes.filter(({ verdict }) => verdict === wanted);
   const stated = (verdict: "worse" | "better"): string[] => {
     const [first] = having(verdict);
     if (first === undefined) return [];
@@ -35,19 +43,10 @@ export function answerByBaseline(context: Context): Answer {
     ];
   };
   const [open, unmeasured] = [having("undecided"), having("unmeasured")];
-  const far = open.filter(isOutOfReach);
-  const near = open.filter((each) => !far.includes(each));
-  const needed = Math.max(...near.map(({ seedsNeeded = Infinity }) => seedsNeeded));
-  // The effort follows only the comparisons that it would decide.
-  const doubt = (some: readonly Change[]): string =>
-    `The runs cannot rule out that ${namesOf(study, owners(some), "or")} is over ${study.margin}% worse in ${nouns(some)}.`;
+  const seeds = Math.min(...open.map(({ own }) => own.readings.length));
   const caveats = [
-    near.length > 0 && `${doubt(near)}${effortToDecide(context, needed)}`,
-    far.length > 0 && doubt(far),
-    ...few(
-      far.map((each) => knownRatio(study, each.metric, each, each.own, baseline)),
-      " comparisons would take as many runs.",
-    ),
+    open.length > 0 &&
+      `The runs cannot rule out that ${namesOf(study, owners(open), "or")} is over ${study.margin}% worse in ${nouns(open)}.${effortToDecide(context, seeds)}`,
     unmeasured.length > 0 && `The runs have not measured ${nouns(unmeasured)} well enough for a comparison.`,
   ].filter((each) => each !== false);
   const [[loss], gains] = [stated("worse"), stated("better")];

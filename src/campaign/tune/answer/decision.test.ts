@@ -19,8 +19,8 @@ function concluded(fields, values, more = (_plan, _seed) => ({})) {
     ...candidate,
     readings: Array.from({ length: study.seeds }, (_, seed) => {
       const value = values[i][seed % values[i].length] ?? values[i];
-      const samples = Object.fromEntries(study.metrics.map((metric) => [metric, { value, exposure: 1 }]));
-      return { seed, validity: "valid", summary: "", samples, ...more(candidate.plan, seed) };
+      const figures = Object.fromEntries(study.metrics.map((metric) => [metric, { value, exposure: 1 }]));
+      return { seed, validity: "valid", summary: "", figures, ...more(candidate.plan, seed) };
     }),
   }));
   return conclude(study, measured);
@@ -54,7 +54,7 @@ it.each([
 it("says in an undecided headline that the faster configuration may break a limit", () => {
   const fields = { vary: { timeout: [1, 2] }, goal, limits: { "leader-changes": 1.3 }, seeds: 4 };
   const text = printed(fields, [0, 0], ({ timeout }, seed) => ({
-    samples: {
+    figures: {
       outage: { value: timeout + seed / 100 },
       "leader-changes": { value: timeout === 1 ? 1 + (seed % 2) : 1 },
     },
@@ -72,8 +72,8 @@ it("recommends nothing if real nodes contradict the order", () => {
 it("advises more runs only together with a budget that covers them", () => {
   const advice = (more) => lines({ ...concluded({ vary, goal, seeds: 2 }, [3, 1, 5]), ...more }).join("\n");
   const times = [0, 1, 2].map(() => ({ seconds: 2 }));
-  const [, trials, seconds] = /--trials (\d+) --budget (\d+)s/.exec(advice({ times }));
-  expect(Number(seconds)).toBeGreaterThan(3 * trials);
+  const [, trials, minutes] = /--trials (\d+) --budget (\d+)m/.exec(advice({ times }));
+  expect(60 * minutes).toBeGreaterThan(3 * trials);
   expect(advice({ times, outOfTime: { done: 6, needed: 9, secondsPerRun: 1 } })).not.toContain("--trials");
 });
 
@@ -96,7 +96,7 @@ it("says in the headline what the advised configuration gives up", () => {
 
 it("does not take a limit above 0 for a limit of 0", () => {
   const text = printed({ vary, metrics: ["unserved"], limits: { unserved: 1 }, seeds: 3 }, [0, 0, 0]);
-  expect(text).toContain("within the limit of 1 %, but 3 runs are too few");
+  expect(text).toContain("within the limit of 1 %, but 3 runs do not prove that");
   expect(text).not.toContain("rules out");
 });
 
@@ -338,10 +338,10 @@ it("does not call the load unsteady because a configuration never started its lo
 
 describe("figures that may mislead", () => {
   const two = { vary: { timeout: [1, 2] } };
-  /** The runs of the first and of the second configuration have these samples. */
+  /** The runs of the first and of the second configuration have these figures. */
   const having = (fields, first, second) =>
     concluded({ ...two, ...fields }, [1, 1], ({ timeout }, seed) => ({
-      samples: Object.fromEntries(
+      figures: Object.fromEntries(
         Object.entries((timeout === 1 ? first : second)(seed)).map(([metric, value]) => [
           metric,
           typeof value === "number" ? { value } : value,
@@ -399,16 +399,4 @@ describe("figures that may mislead", () => {
       printed({ ...two, ...fields }, values).includes("a recovery of 0.08 s may take several times"),
     ).toBe(isSaid);
   });
-
-  it.each([{}, { goal }])(
-    "gives the size of a difference that too many runs would decide, with %j",
-    (fields) => {
-      const text = printed({ ...two, ...fields }, [
-        [1, 2],
-        [2.2, 1.07],
-      ]);
-      expect(text).toMatch(/Any difference is small.*mean outage is 0\.\d+ to 1\.\d+ times that with/);
-      expect(text).not.toContain("--trials");
-    },
-  );
 });

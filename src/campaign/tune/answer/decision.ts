@@ -1,12 +1,12 @@
 /** Decides what a study answers in one network. `answer.ts` puts that decision into words. */
 import { baselineOf, changesOf, isSound, suspectsAmong } from "../baseline.ts";
-import { isUnseen, unprovenLimits } from "../rating/limits.ts";
-import { ranked } from "../rating/order.ts";
-import type { Rated } from "../rating/rated.ts";
-import { hasLost, isClose, isOpen, isTwin } from "../rating/standing.ts";
+import { ranked } from "../order.ts";
+import type { Rated } from "../rated.ts";
+import { hasLost, isOpen, isTwin } from "../standing.ts";
 import type { Study } from "../study.ts";
 import { isAboutLimits } from "./conditions.ts";
 import { type Threshold, thresholdsOf } from "./thresholds.ts";
+import { isUnseen } from "./unseen.ts";
 
 /** `chosen` are the configurations that can be recommended, with the best one first. */
 export type GoalDecision =
@@ -27,8 +27,6 @@ type ByLimits = Readonly<Record<"kept" | "broken" | "open", readonly Rated[]>>;
 
 export type LimitDecision =
   | ({ readonly kind: "threshold"; readonly threshold: Threshold } & ByLimits)
-  /** No limit is proven, but the `unseen` configurations have shown none of the events that the limits are about. */
-  | ({ readonly kind: "unseen"; readonly unseen: readonly Rated[] } & ByLimits)
   | ({ readonly kind: "limits" } & ByLimits);
 
 /** A study without a goal or limits chooses nothing, and compares each configuration with its `baseline`. */
@@ -46,17 +44,17 @@ export function decide(study: Study, all: readonly Rated[], isContradicted = fal
   if (isContradicted && best) return { kind: "contradicted", best };
   const hasKeeper = all.some((each) => each.keepsLimits || isUnseen(study, each));
   if (isAboutLimits(study) && (goal === undefined || hasKeeper)) return decideByLimits(study, all);
-  return goal === undefined ? { kind: "baseline" } : decideByGoal(goal, study, all);
+  return goal === undefined ? { kind: "baseline" } : decideByGoal(goal, all);
 }
 
 /** The metrics that the headline in one network speaks of, besides the goal and the limits. */
 export function headlineMetrics(study: Study, all: readonly Rated[]): readonly string[] {
   const baseline = baselineOf(study, all);
   if (baseline === undefined) {
-    const decision = study.goal === undefined ? undefined : decideByGoal(study.goal, study, all);
+    const decision = study.goal === undefined ? undefined : decideByGoal(study.goal, all);
     return decision?.kind === "winner" ? [decision.metric] : [];
   }
-  const changes = all.flatMap((each) => changesOf(study, each, all));
+  const changes = all.flatMap(changesOf);
   const named =
     changes.find(({ verdict }) => verdict === "worse") ?? suspectsAmong(study, changes, baseline)[0];
   return named ? [named.metric] : study.metrics;
@@ -64,18 +62,15 @@ export function headlineMetrics(study: Study, all: readonly Rated[]): readonly s
 
 function decideByLimits(study: Study, all: readonly Rated[]): LimitDecision {
   const [kept = [], broken = [], open = []] = [true, false, undefined].map((wanted) =>
-    all.filter((each) => each.keepsLimits === wanted && isSound(each)),
+    all.filter((each) => (isUnseen(study, each) || each.keepsLimits) === wanted && isSound(each)),
   );
-  const unseen = [...kept, ...open].filter((each) => isUnseen(study, each));
-  if (unseen.length > 0 && kept.every((each) => unseen.includes(each)))
-    return { kind: "unseen", unseen, kept: [], broken, open: open.filter((each) => !unseen.includes(each)) };
   const threshold = thresholdsOf(study, all).find(({ others }) => others === "");
   return threshold
     ? { kind: "threshold", threshold, kept, broken, open }
     : { kind: "limits", kept, broken, open };
 }
 
-export function decideByGoal(goal: string, study: Study, all: readonly Rated[]): GoalDecision {
+export function decideByGoal(goal: string, all: readonly Rated[]): GoalDecision {
   const inOrder = ranked(goal, all);
   const best = all.find(({ standing }) => standing === "best");
   if (best === undefined) return { kind: "none" };
@@ -83,16 +78,14 @@ export function decideByGoal(goal: string, study: Study, all: readonly Rated[]):
   const rival = inOrder.find(({ standing }) => standing === "worse");
   const open = inOrder.filter(isOpen);
   if (open[0] !== undefined) {
-    const sharesFirstPlace = (each: Rated): boolean =>
-      isTwin(each) || (rival !== undefined && isClose(study, each));
-    return all.some(hasLost) && open.every(sharesFirstPlace)
+    return all.some(hasLost) && open.every(isTwin)
       ? { kind: "tie", chosen: [best, ...equals, ...open], rival }
       : { kind: "undecided", best, rival: open[0] };
   }
   const peers = equals.filter(
     (each) =>
       metricsWhere("worse", each).length === 0 &&
-      unprovenLimits(study, each).length <= unprovenLimits(study, best).length,
+      (each.openLimits?.length ?? 0) <= (best.openLimits?.length ?? 0),
   );
   return (
     tieBreak(best, equals) ??

@@ -1,35 +1,20 @@
 /** The answer to a question such as "Which timeout fails over fastest?", in words. */
 
-import type { Interval } from "../../../../core/statistics.ts";
-import { counted, listed } from "../../../../reports/html/format.ts";
-import { hasWidth } from "../../../metrics/statistics/paired.ts";
-import { provisoFor } from "../../../metrics/statistics/rare.ts";
-import { type Comparison, fewestSeeds } from "../../../metrics/statistics/ratio.ts";
+import { listed } from "../../../../reports/html/format.ts";
 import { metricOf } from "../../../metrics/table.ts";
-import { isDeterministic } from "../../../registry.ts";
 import { isSound } from "../baseline.ts";
 import { SERVER_LIMITS } from "../causes/server-limits.ts";
+import { serverLimitIn, violationIn } from "../flaws.ts";
 import { mentionOf, namesOf } from "../labels.ts";
-import { serverLimitIn, violationIn } from "../rating/flaws.ts";
-import { unprovenLimits } from "../rating/limits.ts";
-import { ranked } from "../rating/order.ts";
-import type { Rated, Standing } from "../rating/rated.ts";
-import { isOpen } from "../rating/standing.ts";
+import { ranked } from "../order.ts";
+import type { Rated } from "../rated.ts";
+import { isOpen } from "../standing.ts";
 import type { Study } from "../study.ts";
-import { compared, few, figure, limitText, measure, subjectOf } from "../words.ts";
+import { few, figure, limitText, measure, subjectOf } from "../words.ts";
 import { variesConditions } from "./conditions.ts";
 import { type GoalDecision, metricsWhere } from "./decision.ts";
-import {
-  type Answer,
-  type Context,
-  contrast,
-  effortToDecide,
-  isOutOfReach,
-  knownRatio,
-  unequalFailures,
-  versus,
-} from "./phrases.ts";
-import { zeroLimitClause } from "./unseen.ts";
+import { type Answer, type Context, contrast, effortToDecide, unequalFailures, versus } from "./phrases.ts";
+import { unseenIn } from "./unseen.ts";
 
 export function answerByGoal(decision: GoalDecision, context: Context): Answer {
   const { study, all } = context;
@@ -48,7 +33,7 @@ export function answerByGoal(decision: GoalDecision, context: Context): Answer {
   if (decision.kind === "undecided") {
     const { rival } = decision;
     return {
-      headline: `Undecided: the ${subjectOf(goal)} is ${measure(goal, best)} with ${mentionOf(study, best)}, and ${measure(goal, rival)} with ${mentionOf(study, rival, best)}${reservationAbout(rival, study)}`,
+      headline: `Undecided: the ${subjectOf(goal)} is ${measure(goal, best)} with ${mentionOf(study, best)}, and ${measure(goal, rival)} with ${mentionOf(study, rival, best)}${reservationAbout(rival)}`,
       caveats: [whyUndecided(best, rival, context), ...caveats],
       details,
     };
@@ -62,7 +47,7 @@ export function answerByGoal(decision: GoalDecision, context: Context): Answer {
     .filter(({ standing }) => standing === "worse")
     .flatMap((each) => otherMetrics(each, best));
   const { chosen } = decision;
-  const headline = `${headlineOf(decision, context)}${zeroLimitClause(study, chosen)}`;
+  const headline = headlineOf(decision, context);
   const failures = chosen.length < all.length && unequalFailures(study, chosen);
   if (failures) caveats.unshift(`Among these configurations, ${failures}.`);
   return { headline, chosen, notes: costs.slice(0, 1), caveats, details };
@@ -84,9 +69,9 @@ function headlineOf(decision: Extract<GoalDecision, { chosen: unknown }>, { stud
 }
 
 /** Without this clause, a rival that cannot be recommended would look like the best choice. */
-function reservationAbout(rival: Rated, study: Study): string {
+function reservationAbout(rival: Rated): string {
   if (rival.standing !== "doubtful") return "";
-  const [metric] = unprovenLimits(study, rival);
+  const [metric] = rival.openLimits ?? [];
   return metric === undefined || !rival.reason.includes("the limit of")
     ? ", which cannot be recommended"
     : `, which may break the limit on ${metric}`;
@@ -94,18 +79,12 @@ function reservationAbout(rival: Rated, study: Study): string {
 
 function whyUndecided(best: Rated, rival: Rated, context: Context): string {
   const { study } = context;
-  const { standing, reason, obstacle, comparison } = rival;
+  const { standing, reason, obstacle } = rival;
   if (standing === "doubtful")
     return `${mentionOf(study, rival)} may have a better ${subjectOf(study.goal as string)} than ${mentionOf(study, best)}, but cannot be recommended: ${reason}.`;
   if (obstacle) return `More runs would not help, since ${obstacle}.`;
-  if (comparison && isOutOfReach(comparison))
-    return knownRatio(study, study.goal as string, comparison, rival, best);
   const seeds = Math.min(best.readings.length, rival.readings.length);
-  const why =
-    seeds < fewestSeeds(context.all.length)
-      ? `${seeds} runs each are too few to prove a difference, however large.`
-      : "The runs show neither a difference nor equivalence.";
-  return `${why}${effortToDecide(context, comparison?.seedsNeeded)}`;
+  return `${seeds} runs each show neither a difference of over ${study.margin}% nor equivalence.${effortToDecide(context, seeds)}`;
 }
 
 /** The first screen has other sentences for a violation, and for runs that did not go as planned. */
@@ -125,53 +104,37 @@ function caveatsOf(best: Rated, { study, all, rated }: Context): string[] {
           `${best.setting} ${serverLimitIn(elsewhere) ? SERVER_LIMITS.space : "broke a guarantee"} in ${elsewhere.network}, and may do so here too.`,
         ]
       : []),
-    ...doubtsAboutLimits(study, best),
+    ...(best.openLimits ?? []).map(
+      (metric) =>
+        `${best.setting} may still break the limit of ${limitText(metric, study.limits[metric] as number)} for ${metric}.`,
+    ),
+    ...unseenIn(study, [best]),
     ...longTail(study, best, all),
   ];
 }
 
-/** How each other configuration compares with the best configuration, and how surely. */
+/** What the table does not say of the other configurations. */
 function comparisonsWith(best: Rated, { study, all }: Context): string[] {
-  const { goal = "", margin } = study;
-  const having = (wanted: Standing): readonly Rated[] =>
-    ranked(goal, all).filter(({ standing }) => standing === wanted);
-  const against = (each: Rated): string =>
-    `${each.setting} has ${compared(study, each.comparison as Comparison, each, best)}`;
-  const open = ranked(goal, all.filter(isOpen));
-  const [equals, [next, ...others]] = [having("as good"), having("worse")];
-  const doubts = open.map(
-    (each, i) =>
-      `${against(each)}${each.standing === "doubtful" ? `. It cannot be recommended: ${each.reason}` : ""}.${i > 0 && each.obstacle ? ` More runs would not help, since ${each.obstacle}.` : ""}`,
-  );
-  const rest =
-    others.length === 0
-      ? ""
-      : ` ${counted(others.length, "other configuration")} ${others.length === 1 ? "is" : "are"} worse too.`;
+  const others = ranked(study.goal as string, all).filter((each) => each !== best && !violationIn(each));
+  const hasEquals = others.some(({ standing }) => standing === "as good");
   return [
     ...few(
-      having("bad")
-        .filter((each) => !violationIn(each))
-        .map(({ setting, reason }) => `${setting} is ruled out: ${reason}.`),
+      others.flatMap(({ setting, standing, reason }) =>
+        standing === "bad" ? `${setting} is ruled out: ${reason}.` : [],
+      ),
       " are ruled out.",
     ),
-    ...few(doubts, " are undecided."),
     ...few(
-      equals
-        .filter(({ figures }) => figures[goal]?.value !== 0)
-        .map((each) => `${against(each)}, which is equivalent within ${margin}%.`),
-      " are equivalent.",
+      others
+        .filter(isOpen)
+        .flatMap(({ setting, obstacle }) => (obstacle ? `${setting} is undecided, since ${obstacle}.` : [])),
+      " are undecided.",
     ),
-    ...(equals.length > 0 && !best.plan.faults?.length
+    ...(hasEquals && !best.plan.faults?.length
       ? ["The runs had no faults, so they do not show how the configurations differ when something fails."]
       : []),
-    ...(!isDeterministic(best.plan) && open.some(({ obstacle }) => obstacle === undefined)
-      ? [
-          "Runs on real nodes always differ a little, even if a setting has no effect. Only the simulator (--place simulated) can detect that the system never used a setting.",
-        ]
-      : []),
-    ...(next === undefined ? [] : [`${against(next)}, which is significantly worse.${rest}`]),
     ...few(
-      [...open, ...equals, ...having("worse")].flatMap((each) => otherMetrics(each, best)),
+      others.filter(({ standing }) => standing !== "bad").flatMap((each) => otherMetrics(each, best)),
       " differ in other metrics.",
     ),
   ];
@@ -207,16 +170,4 @@ function longTail({ goal = "", limits }: Study, best: Rated, all: readonly Rated
   return [
     `The goal is the median, but the slowest 5% of the requests take ${figure(tail)} ms or more with ${best.setting}, against ${figure(tailOf(other) ?? 0)} ms with ${other.setting}. If that matters, set a limit on latency-p99.`,
   ];
-}
-
-/** The limits that the mean keeps, but not its whole interval. */
-function doubtsAboutLimits(study: Study, best: Rated): readonly string[] {
-  return unprovenLimits(study, best).flatMap((metric) => {
-    const { low, high } = best.figures[metric] as Interval;
-    if (high === 0) return [];
-    const interval = hasWidth({ low, high })
-      ? ` (95% confidence interval ${figure(low)} to ${figure(high)}${provisoFor(best.readings.length)})`
-      : "";
-    return `${best.setting} may still break the limit of ${limitText(metric, study.limits[metric] as number)} for ${metric}${interval}.`;
-  });
 }

@@ -1,30 +1,32 @@
 /** The answer to a question such as "How slow may the disk be?", in words. */
-import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { capital, listed } from "../../../../reports/html/format.ts";
-import { AFTERMATH } from "../../../metrics/rates.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { scheduledField } from "../../../settings/scheduled-faults.ts";
 import { SPELLINGS } from "../../../settings/spellings.ts";
 import { mentionOf, namesOf, shortPath, withShortNames } from "../labels.ts";
-import { unprovenLimits } from "../rating/limits.ts";
-import type { Rated } from "../rating/rated.ts";
+import type { Rated } from "../rated.ts";
 import type { Study } from "../study.ts";
 import { eventsOf, few, isBeyondLimit, limitText, subjectOf, valueText } from "../words.ts";
 import { fieldsOf, isCondition, variesConditions } from "./conditions.ts";
 import type { LimitDecision } from "./decision.ts";
-import { type Answer, type Context, contrast } from "./phrases.ts";
+import { type Answer, type Context, contrast, effortToDecide } from "./phrases.ts";
 import { type Threshold, thresholdsOf, valueIn } from "./thresholds.ts";
-import { countsOnlyCalm, unseenInWords } from "./unseen.ts";
+import { unseenIn } from "./unseen.ts";
 
-const LONGER_SEARCH =
-  "To rule out rarer events, ask for more runs with --trials, and for their time with --budget.";
-
-export function answerByLimits(decision: LimitDecision, { study, all }: Context): Answer {
+export function answerByLimits(decision: LimitDecision, context: Context): Answer {
+  const { study, all } = context;
   const { kept, broken, open } = decision;
-  const caveats = few(
-    open.map((each) => `It is still open for ${mentionOf(study, each)}: ${each.reason}.`),
-    " configurations are undecided.",
-  );
+  const effort = (own: Rated): string =>
+    own === open.at(-1) && own.standing === "undecided" && own.openLimits
+      ? effortToDecide(context, own.readings.length)
+      : "";
+  const caveats = [
+    ...few(
+      open.map((each) => `It is still open for ${mentionOf(study, each)}: ${each.reason}.${effort(each)}`),
+      " configurations are undecided.",
+    ),
+    ...unseenIn(study, kept),
+  ];
   const details = few(
     [...kept, ...broken].map((each) => figuresIn(study, each, Object.keys(study.limits))),
     " configurations are in the table.",
@@ -45,37 +47,19 @@ export function answerByLimits(decision: LimitDecision, { study, all }: Context)
   return {
     headline: headlineOf(study, decision, all.length),
     ...choice(kept),
-    notes: [
-      ...(thresholds.length > 0
+    notes:
+      thresholds.length > 0
         ? few(thresholds, " thresholds are in the full answer.")
-        : few(breaches, " configurations break a limit.")),
-      ...(decision.kind === "unseen" ? [nextStep(study, decision.unseen)] : []),
-    ],
+        : few(breaches, " configurations break a limit."),
     caveats,
     details: [...thresholds, ...details],
   };
-}
-
-function nextStep({ limits }: Study, unseen: readonly Rated[]): string {
-  const hasElections = unseen.some(({ figures }) => figures["leader-changes"]?.value);
-  return "false-elections" in limits && countsOnlyCalm("false-elections", unseen) && hasElections
-    ? `Leaders did change, but an election during a fault or within ${AFTERMATH / SECOND} s after it never counts as false. To count those too, limit leader-changes.`
-    : LONGER_SEARCH;
 }
 
 function headlineOf(study: Study, decision: LimitDecision, count: number): string {
   const { kept, broken, open } = decision;
   const names = (some: readonly Rated[]): string =>
     count > 1 && some.length === count ? "every configuration" : namesOf(study, some, "and");
-  if (decision.kind === "unseen") {
-    const verb = broken.length === 1 ? "breaks" : "break";
-    const breach = broken.length > 0 ? `; ${names(broken)} ${verb} a limit` : "";
-    const { unseen } = decision;
-    const hasOthers = unseen.every(
-      (each) => unprovenLimits(study, each).length < Object.keys(study.limits).length,
-    );
-    return `With ${names(unseen)}, ${unseenInWords(study, unseen)}${hasOthers ? ", and the other limits hold" : ""}${breach}`;
-  }
   if (kept.length === 1 && !variesConditions(study)) return `Use ${names(kept)}: ${claimOf(study)}`;
   if (kept.length > 0) return `With ${names(kept)}, ${claimOf(study)}`;
   if (open.length > 0)
@@ -93,7 +77,7 @@ function claimOf({ limits }: Study): string {
   if (others.length > 0) return "all limits hold";
   const { better, unit } = metricOf(metric);
   const isTime = unit === "s" || unit === "ms";
-  if (limit === 0 && better === "less" && !isTime) return `the number of ${eventsOf(metric)} stays at 0`;
+  if (limit === 0 && better === "less" && !isTime) return `no ${eventsOf(metric)} were seen`;
   const side = better === "more" ? "at or above" : isTime && limit > 0 ? "under" : "at or below";
   return `the ${subjectOf(metric)} stays ${side} ${limitText(metric, limit)}`;
 }

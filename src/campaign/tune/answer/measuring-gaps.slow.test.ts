@@ -48,8 +48,8 @@ it.each([
 );
 
 it("names the runs without a value, and their reason", () => {
-  const late = { samples: { outage: { value: 2 } }, missing: { failover: "a probe was late" } };
-  const seen = { samples: { outage: { value: 2 }, failover: { value: 2 } } };
+  const late = { figures: { outage: { value: 2 } }, missing: { failover: "a probe was late" } };
+  const seen = { figures: { outage: { value: 2 }, failover: { value: 2 } } };
   const readings = [late, late, seen].map((each) => ({ validity: "valid", ...each }));
   expect(measuringGaps({ metrics: ["outage", "failover"] }, readings)).toMatchObject([
     { what: "failover in 2 runs", why: "a probe was late" },
@@ -58,6 +58,6 @@ it("names the runs without a value, and their reason", () => {
 
 it("advises no number of runs that nobody would wait for", () => {
   const context = { secondsPerSeed: 3, isOutOfTime: false };
-  expect(effortToDecide(context, 80)).toContain("--trials 80");
-  expect(effortToDecide(context, 6_902)).toMatch(/^[^-]*too small to tell[^-]*$/);
+  expect(effortToDecide(context, 40)).toContain("--trials 80");
+  expect(effortToDecide(context, 640)).toBe("");
 });

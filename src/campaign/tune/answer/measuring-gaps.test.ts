@@ -6,7 +6,7 @@ import { measuringGaps } from "./measuring-gaps.ts";
 
 it("says in whole sentences what each metric without data needs", () => {
   const lines = metrics.flatMap(({ name }) => {
-    const notCompared = measuringGaps({ metrics: [name] } as never, [{ samples: {} }] as never);
+    const notCompared = measuringGaps({ metrics: [name] } as never, [{ figures: {} }] as never);
     return scopeText({ notCompared }, { isVerbose: false, rest: "the page" }).map(plain);
   });
   expect(lines).toHaveLength(metrics.length);

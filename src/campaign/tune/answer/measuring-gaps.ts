@@ -11,7 +11,7 @@ export function measuringGaps({ metrics }: Study, all: readonly Reading[]): Omis
 
 /** A figure is over the runs that have a value, although the table counts all runs. Undecided runs are named anyway. */
 function missingValues(metric: string, all: readonly Reading[]): Omission[] {
-  const lacking = all.filter(({ samples }) => samples[metric] === undefined);
+  const lacking = all.filter(({ figures }) => figures[metric] === undefined);
   const { needs } = metricOf(metric);
   const why = lacking.map(({ missing }) => missing?.[metric]).find(Boolean);
   if (lacking.length === all.length)

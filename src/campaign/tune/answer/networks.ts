@@ -3,13 +3,12 @@ import { groupBy } from "../../../../core/history/group.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { changesOf, isUndecided } from "../baseline.ts";
 import { namesOf } from "../labels.ts";
-import { isUnseen } from "../rating/limits.ts";
-import type { Rated } from "../rating/rated.ts";
+import type { Rated } from "../rated.ts";
 import type { Study } from "../study.ts";
 import { subjectOf } from "../words.ts";
 import { isAboutLimits, variesConditions } from "./conditions.ts";
 import { type Answer, unequalFailures } from "./phrases.ts";
-import { unseenInWords, zeroLimitClause } from "./unseen.ts";
+import { isUnseen } from "./unseen.ts";
 
 /** The answer of a study with several networks, each of which has one of the `answers`. */
 export function acrossNetworks(study: Study, rated: readonly Rated[], answers: readonly Answer[]): Answer {
@@ -21,15 +20,8 @@ export function acrossNetworks(study: Study, rated: readonly Rated[], answers: r
       ({ network, setting }) =>
         network === study.networks[0] && rated.every((each) => each.setting !== setting || holds(each)),
     );
-  const inAllNetworks = (some: readonly Rated[]): Rated[] =>
-    rated.filter((each) => some.some(({ setting }) => setting === each.setting));
   if (isAboutLimits(study)) {
-    const keepers = everywhere((each) => each.keepsLimits && !isUnseen(study, each));
-    const unseen = everywhere((each) => each.keepsLimits || isUnseen(study, each));
-    if (keepers.length === 0 && unseen.length > 0)
-      return {
-        headline: `In every network, with ${namesOf(study, unseen, "and")}, ${unseenInWords(study, inAllNetworks(unseen))}`,
-      };
+    const keepers = everywhere((each) => each.keepsLimits || isUnseen(study, each));
     return {
       headline:
         keepers.length === 0
@@ -39,7 +31,7 @@ export function acrossNetworks(study: Study, rated: readonly Rated[], answers: r
   }
   if (study.goal === undefined) {
     const changes = [...groupBy(rated, ({ network }) => network).values()].map((all) =>
-      all.flatMap((each) => changesOf(study, each, all)),
+      all.flatMap(changesOf),
     );
     const worse = changes.filter((some) => some.some(({ verdict }) => verdict === "worse")).length;
     if (worse > 0) return { headline: `In ${ofAll(worse)}, a configuration is worse than the baseline` };
@@ -63,7 +55,7 @@ export function acrossNetworks(study: Study, rated: readonly Rated[], answers: r
     return {
       headline: variesConditions(study)
         ? `In every network, the ${subjectOf(study.goal)} is best with ${names}`
-        : `Use ${names} in every network${zeroLimitClause(study, inAllNetworks(chosen))}`,
+        : `Use ${names} in every network`,
       chosen,
     };
   const { length } = answers.filter((each) => each.chosen);

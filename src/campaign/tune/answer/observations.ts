@@ -1,11 +1,11 @@
 /** The sentences that say what stands behind the figures of an answer. */
 import { capital, counted, listed } from "../../../../reports/html/format.ts";
-import { missedInWords } from "../../../metrics/statistics/rare.ts";
+import { missedInWords } from "../../../decide/rare.ts";
 import { isSound } from "../baseline.ts";
 import { mentionOf } from "../labels.ts";
-import { decisive } from "../rating/order.ts";
-import type { Rated } from "../rating/rated.ts";
-import { hasLost } from "../rating/standing.ts";
+import { decisive } from "../order.ts";
+import type { Rated } from "../rated.ts";
+import { hasLost } from "../standing.ts";
 import type { Study } from "../study.ts";
 import { few, inUnit, subjectOf } from "../words.ts";
 

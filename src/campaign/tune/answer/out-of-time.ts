@@ -8,7 +8,7 @@ import type { Answer } from "./phrases.ts";
 
 export const OutOfTime = z
   .object({
-    /** The runs that have finished, and the runs that the study needs in all, as far as it knows. */
+    /** The runs that have finished, and the runs that the study needs until it can look at them again. */
     done: z.number(),
     needed: z.number(),
     /** The real time of one run, divided by the runs that are made at once. If none has finished, a run on real nodes stands in. */
@@ -20,8 +20,6 @@ export const OutOfTime = z
 export type OutOfTime = z.infer<typeof OutOfTime>;
 
 export function shortageOf({ done, needed, secondsPerRun }: OutOfTime): string {
-  if (needed <= done)
-    return `The time ran out after ${counted(done, "run")}, which do not show how many more a decision would take.`;
   const start = `The time ran out after ${done} of ${counted(needed, "run")}.`;
   const budget = `--budget ${budgetText(RESERVE * needed * secondsPerRun)}`;
   return done === 0
@@ -32,8 +30,7 @@ export function shortageOf({ done, needed, secondsPerRun }: OutOfTime): string {
 /** The scope with all runs that the study lacks, in place of those that its last round lacked. */
 export function withShortage(scope: Scope, { done, needed }: OutOfTime): Scope {
   const others = scope.notTried.filter(({ remedy }) => remedy !== MORE_TIME);
-  const lacking = needed > done ? amount(needed - done, "run") : ["further runs"];
-  return { ...scope, notTried: [...cutShort(lacking, "budget"), ...others] };
+  return { ...scope, notTried: [...cutShort(amount(needed - done, "run"), "budget"), ...others] };
 }
 
 export const UNRATED: Answer = { headline: "No answer yet: too few runs have finished" };

@@ -7,7 +7,7 @@ import { metricOf } from "../../../metrics/table.ts";
 import { numeric, span, type Text } from "../../output/summary.ts";
 import { fullNameOf, mentionOf } from "../labels.ts";
 import type { FaultOutages } from "../outages.ts";
-import type { Rated } from "../rating/rated.ts";
+import type { Rated } from "../rated.ts";
 import { nounOfFault, ofTargets } from "../remarks.ts";
 import type { Study } from "../study.ts";
 import { figure } from "../words.ts";

@@ -1,10 +1,10 @@
 /** The form of an answer, and the phrases that several kinds of answer share. */
-import { LEVEL } from "../../../metrics/statistics/paired.ts";
-import type { Comparison } from "../../../metrics/statistics/ratio.ts";
+import { LOOKS } from "../../../decide/race.ts";
+import { SEEDS_FOR_RARE_EVENTS } from "../../../decide/test.ts";
 import { mentionOf } from "../labels.ts";
-import type { Rated } from "../rating/rated.ts";
+import type { Rated } from "../rated.ts";
 import type { Study } from "../study.ts";
-import { budgetText, figure, MOST_ADVISED_SEEDS, measure, RESERVE, subjectOf } from "../words.ts";
+import { budgetText, figure, measure, RESERVE, subjectOf } from "../words.ts";
 
 /** The first screen has all of an answer but its details. */
 export interface Answer {
@@ -54,41 +54,14 @@ export function unequalFailures(study: Study, some: readonly Rated[]): string | 
   return `${figure(100 * lost(most))}% of the requests failed or timed out with ${mentionOf(study, most)}, against ${figure(100 * lost(least))}% with ${mentionOf(study, least, most)}`;
 }
 
-/** A ratio below this, in either direction, is called a small difference. */
-const SMALL_RATIO = 1.5;
-
-type Undecided = Omit<Comparison, "verdict">;
-
-/** Whether a decision would take so many runs that the interval of the ratio is the more useful answer. */
-export function isOutOfReach({ seedsNeeded = 0, ratio, confidence }: Undecided): boolean {
-  return (
-    seedsNeeded > MOST_ADVISED_SEEDS && confidence >= 1 - LEVEL && ratio.low > 0 && ratio.high < Infinity
-  );
-}
-
-/** The sentences that say how large a difference can be. */
-export function knownRatio(
-  study: Study,
-  metric: string,
-  { ratio }: Undecided,
-  own: Rated,
-  other: Rated,
-): string {
-  const size =
-    Math.max(ratio.high, 1 / ratio.low) < SMALL_RATIO ? "small" : "small beside the variation between runs";
-  return `Any difference is ${size}: with ${mentionOf(study, own)}, the ${subjectOf(metric)} is ${figure(ratio.low)} to ${figure(ratio.high)} times that with ${mentionOf(study, other, own)}. A decision on the ${subjectOf(metric)} would take over ${MOST_ADVISED_SEEDS} runs each.`;
-}
-
-/** A sentence with a leading space, or nothing if no number of `seeds` would decide. A study that ran out of time first needs the budget that it names. */
-export function effortToDecide({ secondsPerSeed, isOutOfTime }: Context, seeds = Infinity): string {
-  if (!Number.isFinite(seeds) || isOutOfTime) return "";
-  if (seeds > MOST_ADVISED_SEEDS)
-    return ` Beside the variation between runs, the difference is too small to tell: a decision would take over ${MOST_ADVISED_SEEDS} runs each.`;
-  if (secondsPerSeed === undefined) return ` About ${seeds} runs each would decide: add --trials ${seeds}.`;
-  const minutes = Math.max(1, Math.ceil((seeds * secondsPerSeed) / 60));
+/** A sentence with a leading space that says how to go beyond so many `seeds`. A study that ran out of time names its own budget. */
+export function effortToDecide({ secondsPerSeed, isOutOfTime }: Context, seeds: number): string {
+  const next = LOOKS.find((look) => look > seeds && look >= SEEDS_FOR_RARE_EVENTS);
+  if (next === undefined || isOutOfTime) return "";
   // Even a short study names its budget, since the user may have given it less.
-  const flags = `add --trials ${seeds} --budget ${budgetText(RESERVE * 60 * minutes)}`;
-  return minutes > 1
-    ? ` A decision would take about ${minutes} minutes: ${flags}.`
-    : ` About ${seeds} runs each would decide: ${flags}.`;
+  const budget =
+    secondsPerSeed === undefined
+      ? ""
+      : ` --budget ${budgetText(RESERVE * Math.max(60, next * secondsPerSeed))}`;
+  return ` More runs may decide: add --trials ${next}${budget}.`;
 }

@@ -1,11 +1,14 @@
 /** Finds the values of a setting between which the configurations begin to break the limits. */
+import { groupBy } from "../../../../core/history/group.ts";
 import type { Json } from "../../../../core/history/op.ts";
 import { settingAt } from "../../../../core/plan/layers.ts";
 import { BANDWIDTH, CPU_SHARE, DATA_SIZE } from "../../../../core/plan/quantities.ts";
+import { combinations } from "../../../../core/plan.ts";
+import { listed } from "../../../../reports/html/format.ts";
 import { axesOf } from "../labels.ts";
-import type { Rated } from "../rating/rated.ts";
+import type { Rated } from "../rated.ts";
 import type { Study } from "../study.ts";
-import { linesAlong } from "./axes.ts";
+import { valueText } from "../words.ts";
 import { fieldsOf, isCondition, variedFields } from "./conditions.ts";
 
 export interface Threshold {
@@ -63,4 +66,16 @@ function amountsOf(study: Study, path: string, line: readonly Rated[]): readonly
     values,
     ...[BANDWIDTH, CPU_SHARE, DATA_SIZE].map(({ amountOf }) => values.map((each) => amountOf(each))),
   ].find((amounts) => amounts.every((each) => typeof each === "number")) as readonly number[] | undefined;
+}
+
+/** The configurations that differ only in one setting, by the values of the other settings. */
+function linesAlong(path: string, study: Study, all: readonly Rated[]): [string, readonly Rated[]][] {
+  const grid = new Set(combinations(study.vary).map(({ name }) => name));
+  const others = axesOf(study).filter((each) => each !== path);
+  return [
+    ...groupBy(
+      all.filter(({ setting }) => grid.has(setting)),
+      ({ setting }) => listed(others.map((each) => `${each}=${valueText(study.settings[setting]?.[each])}`)),
+    ),
+  ];
 }

@@ -2,8 +2,8 @@
 import { expect, it } from "vitest";
 import type { Figure } from "../../../metrics/metric.ts";
 import type { LoadFigures } from "../load/profile.ts";
-import { rate } from "../rating/rate.ts";
-import type { Measurement } from "../rating/rated.ts";
+import { rate } from "../rate.ts";
+import type { Measured } from "../rated.ts";
 import { remarksOn } from "../remarks.ts";
 import { parseStudy } from "../study.ts";
 import { shortageOf } from "./out-of-time.ts";
@@ -13,10 +13,10 @@ const LOAD: LoadFigures = {
   ...{ lost: 0, rejected: 0, waited: 0, heldBack: 0 },
 };
 
-function runsOf(setting: string, metric: string, sample: Figure, load: LoadFigures = LOAD): Measurement {
+function runsOf(setting: string, metric: string, sample: Figure, load: LoadFigures = LOAD): Measured {
   const readings = Array.from({ length: 40 }, (_, seed) => ({
     ...{ seed, validity: "valid" as const, summary: "", load, fingerprint: `${setting} ${seed}` },
-    samples: { [metric]: { ...sample, value: sample.value * (1 + seed / 4_000) } },
+    figures: { [metric]: { ...sample, value: sample.value * (1 + seed / 4_000) } },
   }));
   return { network: "lan", setting, plan: {}, readings };
 }
@@ -39,7 +39,7 @@ it.each<[number, boolean, boolean | undefined]>([
 it("one unfinished run keeps a mean from winning, and from keeping a limit", () => {
   const fields = { name: "s", question: "?", settings: { a: {}, b: {} }, metrics: ["failover"] };
   const [a, b] = [runsOf("a", "failover", { value: 1 }), runsOf("b", "failover", { value: 2 })];
-  Object.assign(a.readings[0].samples.failover, { isUnfinished: true });
+  Object.assign(a.readings[0].figures.failover, { isUnfinished: true });
   const rated = (more: object) => rate(parseStudy({ ...fields, ...more }, "s"), [a, b], false);
   expect(rated({ goal: "failover" })[1].standing).toBe("undecided");
   expect(rated({ limits: { failover: 5 } }).map(({ keepsLimits }) => keepsLimits)).toEqual([undefined, true]);
@@ -60,7 +60,6 @@ it.each([
   expect(remarksOn(study, rated)).toHaveLength(remarks);
 });
 
-it("advises no budget if the runs do not show how many more it takes", () => {
-  expect(shortageOf({ done: 60, needed: 60, secondsPerRun: 0.4 })).not.toContain("--budget");
+it("advises a budget for the runs until the next look", () => {
   expect(shortageOf({ done: 60, needed: 90, secondsPerRun: 0.4 })).toContain("--budget 50s");
 });

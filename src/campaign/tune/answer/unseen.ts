@@ -1,51 +1,41 @@
 /** What a study says of events that no run has shown. No number of runs proves that such an event never happens. */
-import { sumOf } from "../../../../core/statistics.ts";
-import { amount, counted, listed } from "../../../../reports/html/format.ts";
-import { rateOfNothing } from "../../../metrics/statistics/paired.ts";
-import { missedShare } from "../../../metrics/statistics/rare.ts";
+import { SECOND } from "../../../../core/runtime/runtime.ts";
+import { counted } from "../../../../reports/html/format.ts";
+import { AFTERMATH } from "../../../metrics/rates.ts";
 import { metricOf } from "../../../metrics/table.ts";
-import { unprovenLimits } from "../rating/limits.ts";
-import type { Rated } from "../rating/rated.ts";
+import { namesOf } from "../labels.ts";
+import type { Rated } from "../rated.ts";
 import type { Study } from "../study.ts";
-import { eventsOf, figure } from "../words.ts";
+import { eventsOf } from "../words.ts";
 
-/** "the runs showed no false elections in 122 s, which only rules out more than 109 an hour", by the weakest evidence. */
-export function unseenInWords(study: Study, some: readonly Rated[]): string {
-  const metrics = new Set(
-    some.flatMap((each) => unprovenLimits(study, each).filter((metric) => each.figures[metric]?.value === 0)),
+/** The limited metrics that count events, of which its runs had none. */
+function unseenLimits({ limits }: Study, { figures }: Rated): string[] {
+  return Object.keys(limits).filter(
+    (name) => figures[name]?.value === 0 && !["s", "ms", "/s"].includes(metricOf(name).unit),
   );
-  return `the runs showed ${listed([...metrics].map((metric) => evidenceOf(metric, some)))}`;
 }
 
-/** What a recommendation of these configurations must add if it rests on a limit of 0. It may be empty. */
-export function zeroLimitClause(study: Study, some: readonly Rated[]): string {
-  const limits = Object.fromEntries(Object.entries(study.limits).filter(([, limit]) => limit === 0));
-  const strict = { ...study, limits };
-  const isOpen = some.some((each) => unprovenLimits(strict, each).length > 0);
-  return isOpen ? `; ${unseenInWords(strict, some)}` : "";
+/** Whether it keeps its limits, and one of them only because no run had the event. */
+export function isUnseen(study: Study, own: Rated): boolean {
+  const isOpen = own.openLimits || own.obstacle || ["bad", "doubtful"].includes(own.standing);
+  return (own.keepsLimits ?? !isOpen) && unseenLimits(study, own).length > 0;
 }
 
-/** Whether the metric has left out the time of these configurations' faults. */
-export function countsOnlyCalm(metric: string, some: readonly Rated[]): boolean {
-  return metric.startsWith("false-") && some.some(({ faults }) => faults?.length);
-}
-
-function evidenceOf(metric: string, some: readonly Rated[]): string {
-  const { unit } = metricOf(metric);
-  const start = `no ${eventsOf(metric).replace(/^(longest|mean) /, "")} in`;
-  const samples = some.map(({ readings }) => readings.flatMap((each) => each.samples[metric] ?? []));
-  const exposure = Math.min(...samples.map((own) => sumOf(own.map((each) => each.exposure ?? 0))));
-  const high = Math.max(...some.map(({ figures }) => figures[metric]?.high ?? Infinity));
-  const most = figure(high);
-  if (exposure > 0 && unit === "/h") {
-    const isOfFaults = some.some(({ duringFaults }) => duringFaults?.includes(metric));
-    const hours = isOfFaults ? rateOfNothing(1) / high : exposure;
-    const time = hours < 1 ? `${figure(3_600 * hours)} s` : `${figure(hours)} h`;
-    const when = isOfFaults ? " of faults" : countsOnlyCalm(metric, some) ? " without faults" : "";
-    return `${start} ${time}${when}, which only rules out more than ${most} an hour`;
-  }
-  if (exposure > 0 && unit === "/M")
-    return `${start} ${amount(Math.round(1e6 * exposure))} events, which only rules out more than ${most} per million`;
-  const runs = Math.min(...samples.map(({ length }) => length));
-  return `${start} ${counted(runs, "run")}, which only rules out that over ${figure(100 * missedShare(runs))}% of all runs have any`;
+/** The caveats for an answer that rests on these configurations. */
+export function unseenIn(study: Study, rated: readonly Rated[]): string[] {
+  const some = rated.filter((each) => isUnseen(study, each));
+  const metrics = [...new Set(some.flatMap((each) => unseenLimits(study, each)))];
+  const hasElections = some.some(({ figures, faults }) => faults?.length && figures["leader-changes"]?.value);
+  return [
+    ...metrics.map((metric) => {
+      const own = some.filter((each) => unseenLimits(study, each).includes(metric));
+      const runs = counted(Math.min(...own.map(({ readings }) => readings.length)), "run");
+      return `With ${namesOf(study, own, "and")}, ${runs} showed no ${eventsOf(metric)}, which does not prove that there are none. To rule out more, use longer runs or --trials.`;
+    }),
+    ...(metrics.includes("false-elections") && hasElections
+      ? [
+          `Leaders did change, but an election during a fault or within ${AFTERMATH / SECOND} s after it never counts as false. To count those too, limit leader-changes.`,
+        ]
+      : []),
+  ];
 }

@@ -1,7 +1,7 @@
 /** The clients of a study repeat a hanging request at another node. That can decide a figure in place of a setting. */
 import { HANGING } from "../../../../core/runner/failover.ts";
 import { metricOf } from "../../../metrics/table.ts";
-import type { Rated } from "../rating/rated.ts";
+import type { Rated } from "../rated.ts";
 import { figure, isTimedOut } from "../words.ts";
 
 type Own = Pick<Rated, "plan" | "load" | "figures" | "lowerBounds">;

@@ -1,15 +1,13 @@
 /** What a study says behind a click, or with `--verbose`. */
 
-import { provisoFor } from "../../../metrics/statistics/rare.ts";
-import { fewestSeeds } from "../../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { type Section, span, type Text } from "../../output/summary.ts";
 import { fullAnswerIn, inFull, vacuousAnswer } from "../answer/answer.ts";
 import { UNRATED } from "../answer/out-of-time.ts";
 import type { Conclusion } from "../conclusion.ts";
-import { violationIn } from "../rating/flaws.ts";
-import { decisive } from "../rating/order.ts";
-import type { Rated } from "../rating/rated.ts";
+import { violationIn } from "../flaws.ts";
+import { decisive } from "../order.ts";
+import type { Rated } from "../rated.ts";
 import { conditionsOf } from "../remarks.ts";
 import { realPlaces } from "../simulator-limits.ts";
 import type { Study } from "../study.ts";
@@ -58,7 +56,7 @@ function method({ study, rated, skipped, remarks = [] }: Conclusion): Text[] {
     ...conditionsOf(rated, skipped),
     ...remarks,
     ...[...new Set([...study.metrics, ...shownMetrics(study, rated)])].map((name) => meaningOf(name, rated)),
-    `Latencies are percentiles of all requests, and other figures are means over the seeds, with 95% confidence intervals${provisoFor(Math.min(...rated.map(({ readings }) => readings.length)))}. The ratio of two figures is tested seed by seed, with a t-test that counts the most adverse seed twice${study.addsSeeds ? " and allows for repeated looks" : ""}, and with Bonferroni's correction for the comparisons in a network. They are equivalent if the whole interval of their ratio is within ${study.margin}%. A configuration is worse if its ratio is beyond that margin and the interval excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds.`,
+    `A percentile is taken from all requests of all runs, a maximum from the worst run, and any other figure is the mean of the runs. Limits and comparisons are decided seed by seed, with a one-sided t-test at 99%. A configuration is worse if it is shown to lose by more than ${study.margin}%, and equivalent if it is shown to lose by less.`,
   ];
 }
 

@@ -26,7 +26,7 @@ function concluded(fields: Partial<StudyInput>, factor = 1): Conclusion {
     readings: Array.from({ length: 12 }, (_, seed) => ({
       ...{ seed, validity: "valid" as const, summary: "" },
       scope: { checked: [], notCompared: [], notTried: [] },
-      samples: { outage: { value: factor * (1 + i + seed / 11) }, "leader-changes": { value: i ? 1 : 4 } },
+      figures: { outage: { value: factor * (1 + i + seed / 11) }, "leader-changes": { value: i ? 1 : 4 } },
     })),
   }));
   return conclude(study, measured);

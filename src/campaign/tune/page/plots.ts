@@ -14,8 +14,8 @@ import { isThroughput, metricOf } from "../../../metrics/table.ts";
 import { headingOf, nounOf } from "../../../metrics/words.ts";
 import { axesOf, coordinatesOf, nameOf, shortPath } from "../labels.ts";
 import type { Curve, Curves } from "../load/profile.ts";
-import { isBound } from "../rating/order.ts";
-import type { Rated } from "../rating/rated.ts";
+import { isBound } from "../order.ts";
+import type { Rated } from "../rated.ts";
 import type { Study } from "../study.ts";
 import { isBeyondLimit, measure, sampleText } from "../words.ts";
 import { coloursOf, type Group, mainMetric } from "./tables.ts";
@@ -125,7 +125,7 @@ function singleRuns(study: Study, metric: string, all: readonly Plotted[]): Plot
   const rows = all
     .filter((each) => !isBound(metric, each))
     .flatMap((each) => {
-      const runs = each.readings.flatMap(({ seed, samples: { [metric]: sample } }) => {
+      const runs = each.readings.flatMap(({ seed, figures: { [metric]: sample } }) => {
         const text = sampleText(metric, sample);
         return sample && !sample.isUnfinished ? { at: sample.value, label: `seed ${seed}: ${text}` } : [];
       });

@@ -3,8 +3,8 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { numeric, type Section, span, type Text, toneOf } from "../../output/summary.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { fullNameOf } from "../labels.ts";
-import { leading } from "../rating/order.ts";
-import type { Rated } from "../rating/rated.ts";
+import { leading } from "../order.ts";
+import type { Rated } from "../rated.ts";
 import type { Reading } from "../reading.ts";
 import { sampleText } from "../words.ts";
 
@@ -18,8 +18,8 @@ export function runsSection(
 ): Section {
   const metric = leading(study, rated) ?? study.metrics[0] ?? "";
   const row = (each: Rated, reading: Reading): Text[] => {
-    const { seed, samples, report, validity, summary, capacity } = reading;
-    const sample = samples[metric];
+    const { seed, figures, report, validity, summary, capacity } = reading;
+    const sample = figures[metric];
     return [
       fullNameOf(study, each),
       seed,

@@ -2,41 +2,34 @@
 import type { Field } from "../../../../reports/html/csv.ts";
 import { capital, listed, sentence } from "../../../../reports/html/format.ts";
 import type { Row, Table } from "../../../../reports/study/table.ts";
-import { hasWidth, rateOfNothing } from "../../../metrics/statistics/paired.ts";
-import { provisoFor } from "../../../metrics/statistics/rare.ts";
 import { kindOf, metricOf } from "../../../metrics/table.ts";
-import { headingOf } from "../../../metrics/words.ts";
+import { headingOf, withUnit } from "../../../metrics/words.ts";
 import { numeric, type Section, span, type Text } from "../../output/summary.ts";
-import { isAboutLimits } from "../answer/conditions.ts";
 import { decide } from "../answer/decision.ts";
+import { isUnseen } from "../answer/unseen.ts";
 import { baselineOf, changesOf, isUndecided } from "../baseline.ts";
 import { SERVER_LIMITS } from "../causes/server-limits.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { differingPaths, valuesOf } from "../effect.ts";
 import { withLeaderChanges } from "../figures.ts";
+import { isUnchecked, serverLimitIn, violationIn } from "../flaws.ts";
 import { coordinatesOf, fullNameOf, nameOf, withShortNames } from "../labels.ts";
+import { leading, ranked } from "../order.ts";
 import { flagsOf } from "../overrides.ts";
-import { isUnchecked, serverLimitIn, violationIn } from "../rating/flaws.ts";
-import { isUnseen } from "../rating/limits.ts";
-import { leading, ranked } from "../rating/order.ts";
-import type { Rated } from "../rating/rated.ts";
-import { label } from "../rating/standing.ts";
+import type { Rated } from "../rated.ts";
+import { label } from "../standing.ts";
 import type { Study } from "../study.ts";
 import {
-  compared,
   eventsOf,
   figure,
   inUnit,
   isBeyondLimit,
-  isTimedOut,
   measure,
   shownRatio,
   subjectOf,
   valueText,
 } from "../words.ts";
 
-/** After a shorter time without an event, "0/h" would claim too much. */
-const SHORTEST_TELLING_SECONDS = 600;
 /** Green is kept for the choice. */
 const COLOURS = [0, 1, 4, 3, 6, 5, 7, 8].map((i) => `var(--node${i})`);
 
@@ -82,7 +75,7 @@ export function networkTable(conclusion: Conclusion, group: Group): Table {
       colour: colours.get(each.setting) ?? "var(--line)",
       tone: chosen.includes(each) ? "valid" : violationIn(each) && "invalid",
       bar: known && { ...known, label: intervalOf(metric, each) },
-      details: detailsOf(study, each, all, metrics),
+      details: detailsOf(study, each, metrics),
     };
   });
   return {
@@ -107,7 +100,7 @@ export function shownMetrics(study: Study, rated: readonly Rated[]): readonly st
 
 /** The metric that the answer is about. */
 export function mainMetric(study: Study, all: readonly Rated[]): string | undefined {
-  const changes = all.flatMap((each) => changesOf(study, each, all));
+  const changes = all.flatMap(changesOf);
   const [telling] = ["worse", "better", "undecided", "no worse"].flatMap((wanted) =>
     changes.filter(({ verdict }) => verdict === wanted),
   );
@@ -125,8 +118,7 @@ function flawOf(study: Study, own: Rated): Text {
   const limited = Object.keys(study.limits);
   const broken = limited.filter((metric) => isBeyondLimit(study, metric, own));
   if (standing !== "bad" || broken.length === 0) return span("unknown", "undecided");
-  const isPlain = limited.length === 1 && isAboutLimits(study);
-  const which = isPlain ? "" : ` on ${listed(broken.map(eventsOf))}`;
+  const which = limited.length === 1 ? "" : ` on ${listed(broken.map(eventsOf))}`;
   return span("invalid", `breaks the ${broken.length > 1 ? "limits" : "limit"}${which}`);
 }
 
@@ -154,7 +146,7 @@ function byHowMuch(metric: string, own: Rated, best: Rated): string {
 }
 
 function againstBaseline(study: Study, own: Rated, all: readonly Rated[]): Text {
-  const changes = changesOf(study, own, all);
+  const changes = changesOf(own);
   if (changes.length === 0) return span("muted", own === baselineOf(study, all) ? "baseline" : "measured");
   const [worse, better] = ["worse", "better"].map((wanted) =>
     listed(changes.filter(({ verdict }) => verdict === wanted).map(({ metric }) => headingOf(metric))),
@@ -166,21 +158,16 @@ function againstBaseline(study: Study, own: Rated, all: readonly Rated[]): Text 
 
 function intervalOf(metric: string, own: Rated): string {
   const { low = 0, high = Infinity } = own.figures[metric] ?? {};
-  const isBounded = hasWidth({ low, high }) && !isTimedOut(metric, own);
-  const interval = isBounded
-    ? ` (95% confidence interval ${figure(low)} to ${inUnit(metric, high)}${provisoFor(own.readings.length)})`
-    : "";
+  // Equal values do not show how much another run may differ.
+  const interval =
+    low < high && high < Infinity ? ` (confidence interval ${figure(low)} to ${inUnit(metric, high)})` : "";
   return `${columnOf(metric)}: ${measure(metric, own)}${interval}`;
 }
 
-function detailsOf(study: Study, own: Rated, all: readonly Rated[], metrics: readonly string[]): Text[] {
+function detailsOf(study: Study, own: Rated, metrics: readonly string[]): Text[] {
   const flags = flagsOf(study.settings[own.setting] ?? {}).join(" ");
-  const best = all.find(({ standing }) => standing === "best");
   return [
-    flawOf(study, own) && sentence(withShortNames(study, own.reason)),
-    best &&
-      own.comparison &&
-      `Against ${nameOf(study, best)}: ${compared(study, own.comparison, own, best)}.`,
+    own.reason && sentence(withShortNames(study, own.reason)),
     ...metrics.map((metric) => own.figures[metric] && intervalOf(metric, own)),
     flags && ["Settings: ", span("code", flags)],
   ].filter(Boolean);
@@ -227,10 +214,12 @@ export function operationsSection({ study, rated }: Conclusion): Section {
 function cellOf(study: Study, metric: string, rated: Rated): Text {
   const known = rated.figures[metric];
   if (known === undefined) return span("muted", "no data");
-  const seconds = (3_600 * rateOfNothing(1)) / known.high;
-  const isBrief = metric.startsWith("false-") && known.value === 0 && seconds < SHORTEST_TELLING_SECONDS;
+  const limit = study.limits[metric];
+  // Without its readings, a count is given in the unit of its limit.
+  const beside = (): string =>
+    `${measure(metric, { ...rated, readings: [] })} (limit ${withUnit(limit as number, metricOf(metric).unit)})`;
   return {
-    text: isBrief ? `none in ${figure(seconds)} s without faults` : measure(metric, rated),
+    text: limit === undefined ? measure(metric, rated) : beside(),
     look: isBeyondLimit(study, metric, rated) ? "invalid" : undefined,
     value: known.value,
   };

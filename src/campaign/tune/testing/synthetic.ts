@@ -1,18 +1,22 @@
 /** A study that decides by itself, on figures that are drawn instead of measured. */
 import { type Random, seededRandom } from "../../../../core/runtime/random.ts";
 import { metricOf } from "../../../metrics/table.ts";
-import { firstRound, nextRound } from "../race.ts";
-import type { Measurement } from "../rating/rated.ts";
+import type { Measured } from "../rated.ts";
 import type { Reading } from "../reading.ts";
+import { roundFrom } from "../rounds.ts";
 import { parseStudy, type Study, type StudyInput } from "../study.ts";
 
 type Draw = (configuration: number, random: Random, seed: number) => { readonly [metric: string]: number };
 
 const RUN_HOURS = 0.01;
 /** It stands for the budget. */
-const MOST_SEEDS = 100;
+const MOST_SEEDS = 160;
 
-export function race(count: number, draw: Draw, fields: Partial<StudyInput> = {}): [Study, Measurement[]] {
+export async function race(
+  count: number,
+  draw: Draw,
+  fields: Partial<StudyInput> = {},
+): Promise<[Study, Measured[]]> {
   const settings = Object.fromEntries(Array.from({ length: count }, (_, i) => [`c${i}`, {}]));
   const study = parseStudy(
     { name: "s", question: "?", settings, metrics: ["outage"], goal: "outage", ...fields },
@@ -24,7 +28,7 @@ export function race(count: number, draw: Draw, fields: Partial<StudyInput> = {}
       seed,
       validity: "valid",
       summary: "",
-      samples: Object.fromEntries(
+      figures: Object.fromEntries(
         values.map(([metric, value]) => [
           metric,
           { value, ...(metricOf(metric).unit === "/h" && { exposure: RUN_HOURS }) },
@@ -32,16 +36,20 @@ export function race(count: number, draw: Draw, fields: Partial<StudyInput> = {}
       ),
     };
   };
-  for (let seeds: number[] = Array(count).fill(firstRound(study)); ;) {
-    const measured = seeds.map((planned, i) => ({
-      network: "lan",
-      setting: `c${i}`,
-      plan: {},
-      planned,
-      readings: Array.from({ length: planned }, (_, seed) => readingOf(i, study.first + seed)),
+  let measured: Measured[] = [];
+  const runsUpTo = (seeds: readonly number[]): Measured[] | undefined => {
+    if (Math.max(...seeds) > Math.max(MOST_SEEDS, study.seeds)) return undefined;
+    measured = seeds.map((planned, i) => ({
+      ...{ network: "lan", setting: `c${i}`, plan: {}, planned },
+      readings: Array.from(
+        { length: planned },
+        (_, seed) => measured[i]?.readings[seed] ?? readingOf(i, study.first + seed),
+      ),
     }));
-    const next = nextRound(study, measured).map((each) => Math.min(MOST_SEEDS, each));
-    if (next.join() === seeds.join()) return [study, measured];
-    seeds = next;
-  }
+    return measured;
+  };
+  const first = { seeds: Array(count).fill(study.seeds), earlier: [] };
+  runsUpTo(first.seeds);
+  await roundFrom(first, study, runsUpTo);
+  return [study, measured];
 }

@@ -1,6 +1,5 @@
 /** What a standing means beside those of the other configurations. */
 
-import type { Study } from "../study.ts";
 import { SAME_RUN } from "./obstacles.ts";
 import type { Rated, Standing } from "./rated.ts";
 
@@ -10,16 +9,9 @@ export function isOpen({ standing, comparison }: Rated): boolean {
   return mayWin && standing !== "bad";
 }
 
-/** Whether it is undecided only for lack of seeds, and its goal was measured within the margin of the best. */
-export function isClose({ margin }: Study, { standing, comparison, obstacle }: Rated): boolean {
-  const ratio = comparison?.ratio.value ?? Number.NaN;
-  return standing === "undecided" && obstacle === undefined && Math.max(ratio, 1 / ratio) < 1 + margin / 100;
-}
-
 /** Whether it ran like the best configuration, so that no number of seeds could tell the two apart. */
-export function isTwin({ standing, comparison, obstacle }: Rated): boolean {
-  const isEqual = [1, Number.NaN].includes(comparison?.ratio.value ?? 0);
-  return standing === "undecided" && isEqual && obstacle?.startsWith(SAME_RUN) === true;
+export function isTwin({ standing, obstacle }: Rated): boolean {
+  return standing === "undecided" && obstacle?.startsWith(SAME_RUN) === true;
 }
 
 /** The best mean may be luck while a comparison is open. Twins that beat another configuration share the first place. */

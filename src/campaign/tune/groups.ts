@@ -1,6 +1,6 @@
 /** Finds out whether the runs of a configuration fall into two groups, so that their mean describes none of the runs. */
 import { z } from "zod";
-import { moments } from "./paired.ts";
+import { sumOf } from "../../../core/statistics.ts";
 
 const Group = z
   .object({
@@ -60,4 +60,10 @@ function groupOf(sorted: readonly SeededValue[]): Group {
     most: at(-1).value,
     seed: at(sorted.length >> 1).seed,
   };
+}
+
+function moments(values: readonly number[]): { readonly mean: number; readonly deviation: number } {
+  const mean = sumOf(values) / values.length;
+  const squares = sumOf(values.map((value) => (value - mean) * (value - mean)));
+  return { mean, deviation: Math.sqrt(squares / Math.max(1, values.length - 1)) };
 }

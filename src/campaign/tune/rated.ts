@@ -1,19 +1,18 @@
 /** What a study knows and says of one configuration in one network. */
 
 import { z } from "zod";
-import type { PlanInput } from "../../../../core/plan.ts";
-import { UncheckedPlan } from "../../../../core/result/schemas.ts";
-import { StoredFinding } from "../../../findings/sightings.ts";
-import { Groups } from "../../../metrics/statistics/groups.ts";
-import { Comparison } from "../../../metrics/statistics/ratio.ts";
-import type { Runs } from "../effect.ts";
-import { ErrorCount } from "../load/errors.ts";
-import { Curves, LoadFigures } from "../load/profile.ts";
-import { Exercise } from "../mechanisms.ts";
-import { FaultOutages } from "../outages.ts";
-import { Reading } from "../reading.ts";
-import { Server } from "../server.ts";
-import { Figures } from "../words.ts";
+import { UncheckedPlan } from "../../../core/result/schemas.ts";
+import { StoredFinding } from "../../findings/sightings.ts";
+import type { Runs } from "./effect.ts";
+import { Groups } from "./groups.ts";
+import { ErrorCount } from "./load/errors.ts";
+import { Curves, LoadFigures } from "./load/profile.ts";
+import { Exercise } from "./mechanisms.ts";
+import { FaultOutages } from "./outages.ts";
+import type { Asked } from "./questions.ts";
+import { Reading } from "./reading.ts";
+import { Server } from "./server.ts";
+import { Figures } from "./words.ts";
 
 /**
  * `best` has the best mean of the goal among those within the limits. Compared with it, `as good` is equivalent within the
@@ -22,6 +21,13 @@ import { Figures } from "../words.ts";
  */
 export const Standing = z.enum(["best", "as good", "undecided", "worse", "doubtful", "bad", "measured"]);
 export type Standing = z.infer<typeof Standing>;
+
+/**
+ * How a metric compares with the baseline's. `no worse` rules out a loss beyond the margin. More seeds would not decide an
+ * `unmeasured` one, since its figures are missing, are only bounds, or leave out the cost of bytes.
+ */
+const Change = z.enum(["worse", "better", "no worse", "undecided", "unmeasured"]);
+export type Change = z.infer<typeof Change>;
 
 const RatedFields = z.object({
   ...Figures.unwrap().shape,
@@ -34,7 +40,12 @@ const RatedFields = z.object({
   /** The reason for its standing. */
   reason: z.string(),
   /** Its goal, compared with that of the `best` in its network. */
-  comparison: Comparison.exactOptional(),
+  comparison: z
+    .object({ verdict: z.enum(["better", "worse", "equivalent", "undecided"]) })
+    .readonly()
+    .exactOptional(),
+  /** In a study without a goal or limits, by metric. The baseline itself has none. */
+  changes: z.record(z.string(), Change).readonly().exactOptional(),
   /** The metrics other than the goal in which it differs significantly from the `best`. */
   differences: z
     .record(z.string(), z.enum(["better", "worse"]))
@@ -42,8 +53,6 @@ const RatedFields = z.object({
     .exactOptional(),
   /** By metric, the two groups into which its runs fall. Missing if no metric of the study has such groups. */
   groups: z.record(z.string(), Groups).readonly().exactOptional(),
-  /** An event that none of its runs has shown may still hit up to this share of all runs. */
-  missedShare: z.number().exactOptional(),
   /** The guarantees that its own settings give up. Missing if there are none. */
   givesUp: z.array(z.string()).readonly().exactOptional(),
   /** The kinds of fault that took effect in its runs. */
@@ -56,6 +65,8 @@ const RatedFields = z.object({
   raisedTtl: z.number().exactOptional(),
   /** Whether it keeps all of the study's limits; missing if there are none, or if the runs do not decide that. */
   keepsLimits: z.boolean().exactOptional(),
+  /** The limited metrics for which the runs do not decide that. */
+  openLimits: z.array(z.string()).readonly().exactOptional(),
   /** The error that most of its unserved requests got, and their number in all runs. */
   commonestError: ErrorCount.exactOptional(),
   /** If more seeds would not decide that comparison, this says why. */
@@ -64,8 +75,6 @@ const RatedFields = z.object({
   incomplete: z.string().exactOptional(),
   /** Its first run that broke a guarantee: the directory, the report, and the command that repeats it. */
   stored: StoredFinding.exactOptional(),
-  /** No other setting in this network is better by the goal or a limit without being worse by another. */
-  pareto: z.boolean(),
   /** Whether the mechanisms of the varied settings ran in any of its runs. */
   mechanisms: z.array(Exercise).readonly().exactOptional(),
   /** How the load went, and what the page draws. Both are means over the runs. */
@@ -76,8 +85,7 @@ const RatedFields = z.object({
 export interface Rated extends Readonly<z.infer<typeof RatedFields>> {}
 export const Rated: z.ZodType<Rated> = RatedFields;
 
-export type Measurement = Runs & {
-  readonly plan: PlanInput;
+export type Measured = Runs & {
   /** How many seeds it was to run; by default the study's. */
   readonly planned?: number;
   /** How many more of its runs have finished, whose seeds the other configurations had no time for. */
@@ -85,5 +93,9 @@ export type Measurement = Runs & {
   /** Says which of its settings had no effect, so that it is not compared with the others. */
   readonly idle?: string;
 };
-export type Figured = Measurement & Figures;
-export type Rating = Pick<Rated, "standing" | "reason" | "comparison" | "obstacle" | "keepsLimits">;
+/** `limits` has the answer for each limit of the study. */
+export type Figured = Measured & Figures & { readonly limits: readonly Asked[] };
+export type Rating = Pick<
+  Rated,
+  "standing" | "reason" | "comparison" | "differences" | "changes" | "obstacle" | "keepsLimits" | "openLimits"
+>;

@@ -1,25 +1,12 @@
-/** The order of configurations by their figures, as far as bounds allow one. */
+/** The order of configurations by their figures. */
 
-import { metricOf } from "../../../metrics/table.ts";
-import type { Study } from "../study.ts";
-import type { Figures } from "../words.ts";
+import { metricOf } from "../../metrics/table.ts";
 import type { Rated } from "./rated.ts";
-
-/** Whether a figure is missing, or the smaller figure is only a lower bound that may really be the greater one. */
-export function isOrderUnknown(metric: string, own: Figures, other: Figures): boolean {
-  const [mine, theirs] = [own, other].map(({ figures }) => figures[metric]?.value);
-  if (mine === undefined || theirs === undefined) return true;
-  const smaller = mine > theirs ? other : own;
-  return isBound(metric, smaller);
-}
+import type { Study } from "./study.ts";
+import type { Figures } from "./words.ts";
 
 export function isBound(metric: string, { lowerBounds }: Figures): boolean {
   return lowerBounds?.includes(metric) === true;
-}
-
-/** The most that a figure can truly be. */
-export function mostOf(metric: string, own: Figures): number {
-  return isBound(metric, own) ? Infinity : (own.figures[metric]?.value ?? Infinity);
 }
 
 /** The figure as something that should be small; Infinity without data. */
@@ -27,15 +14,6 @@ export function cost(metric: string, { figures }: Figures): number {
   const mean = figures[metric]?.value;
   if (mean === undefined) return Number.POSITIVE_INFINITY;
   return metricOf(metric).better === "less" ? mean : -mean;
-}
-
-/** The least and the greatest cost that the figure's bounds allow. */
-export function costsOf(metric: string, own: Figures): Readonly<Record<"atBest" | "atWorst", number>> {
-  const [least, most] = [own.figures[metric]?.value, mostOf(metric, own)];
-  if (least === undefined) return { atBest: Infinity, atWorst: Infinity };
-  return metricOf(metric).better === "less"
-    ? { atBest: least, atWorst: most }
-    : { atBest: -most, atWorst: -least };
 }
 
 /** The goal and the limited metrics. */
