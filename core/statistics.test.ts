@@ -1,8 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Random, seededRandom } from "./runtime/random.ts";
-import { estimate, type Interval, likelihood, median, resampled } from "./statistics.ts";
-import { systemTest } from "./testing/thorough.ts";
+import { estimate, likelihood, median } from "./statistics.ts";
 
 const upTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i + 1);
 
@@ -55,40 +53,5 @@ describe("a likelihood", () => {
 
   it("is anything where nothing was tried", () => {
     expect(likelihood(0, 0)).toEqual({ value: 0, low: 0, high: 1 });
-  });
-});
-
-describe("what is resampled", () => {
-  const isCertain = ({ low, high }: Interval): boolean => low > 0 || high < 0;
-  const mean = (values: readonly number[]): number =>
-    values.reduce((sum, value) => sum + value, 0) / values.length;
-  const difference = ([a, b]: readonly (readonly number[])[]): number =>
-    mean(b as readonly number[]) - mean(a as readonly number[]);
-  const drawn = (random: Random, count: number, from: number): number[] =>
-    Array.from({ length: count }, () => from + random.exponential(1));
-
-  systemTest(
-    "holds the true difference in about 95 of 100 measurements, and certainty is as rare without one",
-    () => {
-      const random = seededRandom(1);
-      const times = 100;
-      let held = 0;
-      let certain = 0;
-      for (let i = 0; i < times; i++) {
-        const stream = random.fork(i);
-        const samples = [drawn(stream, 30, 0), drawn(stream, 30, 0.5)];
-        const { low, high } = resampled(samples, difference, stream.fork("resampling"));
-        if (low <= 0.5 && 0.5 <= high) held++;
-        const same = [drawn(stream, 30, 0), drawn(stream, 30, 0)];
-        if (isCertain(resampled(same, difference, stream.fork("same")))) certain++;
-      }
-      expect(likelihood(held, times)).toSatisfy(({ low, high }) => low < 0.95 && 0.95 < high);
-      expect(likelihood(certain, times)).toSatisfy(({ low, high }) => low < 0.05 && 0.05 < high);
-    },
-  );
-
-  it("is certain of a difference that is large", () => {
-    const random = seededRandom(2);
-    expect(isCertain(resampled([drawn(random, 20, 0), drawn(random, 20, 3)], difference, random))).toBe(true);
   });
 });

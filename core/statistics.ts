@@ -1,8 +1,7 @@
-/** Statistics for small samples: medians, proportions and differences, each with a confidence interval. */
+/** Statistics for small samples: medians and proportions, each with a confidence interval. */
 
 import { z } from "zod";
 import { numberOr } from "./result/schemas.ts";
-import type { Random } from "./runtime/random.ts";
 import { atRank } from "./statistics/rank.ts";
 import { sumOf } from "./statistics/sum.ts";
 
@@ -102,27 +101,4 @@ export function pValue(
   for (let inA = Math.max(0, times - b.tries); inA <= a.times; inA++)
     total += Math.exp(logChoose(a.tries, inA) + logChoose(b.tries, times - inA) - all);
   return total;
-}
-
-const RESAMPLES = 1_000;
-
-/**
- * Any statistic of samples, with its interval by the percentile bootstrap (Efron & Tibshirani, An Introduction to the
- * Bootstrap, 1993, section 13.3). Each sample is a list of independent blocks, and is resampled from them with
- * replacement. Correlated values, such as those of one seed or of one interval of a run, form one block. Resamples that
- * give no number are ignored; the result is NaN if none gives one.
- */
-export function resampled<T>(
-  samples: readonly (readonly T[])[],
-  statistic: (samples: readonly (readonly T[])[]) => number,
-  random: Random,
-): Interval {
-  const values: number[] = [];
-  for (let i = 0; i < RESAMPLES; i++) {
-    const value = statistic(samples.map((blocks) => blocks.map(() => random.pick(blocks))));
-    if (!Number.isNaN(value)) values.push(value);
-  }
-  values.sort((a, b) => a - b);
-  const at = (share: number): number => values[Math.round(share * (values.length - 1))] ?? Number.NaN;
-  return { value: statistic(samples), low: at(0.025), high: at(0.975) };
 }

@@ -105,8 +105,6 @@ export interface Compared {
   readonly isWatched: boolean;
   /** A smaller difference of the means is no slowdown, whatever their ratio is. */
   readonly least: number;
-  /** A smaller difference raises no doubt unless it is significant. */
-  readonly notable: number;
   /** Whether it adds up the effects of faults. It then varies much from seed to seed, and grows with the failover time. */
   readonly isOfFaults: boolean;
 }
