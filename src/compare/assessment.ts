@@ -38,12 +38,10 @@ export interface Rules extends Pick<Suite, "maxSlowdown"> {
   readonly sides?: Sides;
 }
 
-/** A test whose further trials would help: to tell whether a bug is new, to end a doubt, to size a slowdown, or to narrow an interval. */
+/** A test whose further trials would help: to tell whether a bug is new, to end a doubt, or to answer another open question. */
 export interface Need {
   readonly test: string;
-  readonly reason: "bug" | "doubt" | "slowdown" | "precision";
-  /** Its share of the time, relative to that of other needs. */
-  readonly weight: number;
+  readonly reason: "bug" | "doubt" | "precision";
   /** The signature of the bug. */
   readonly signature?: string;
 }

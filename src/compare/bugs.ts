@@ -22,8 +22,6 @@ interface Rates {
 export const RARE = 0.005;
 /** A difference of rates that is less likely than this deserves further runs. */
 const SUSPECT = 0.1;
-/** A bug gets more of the time than any figure. */
-const WEIGHT = 20;
 
 export function compareBugs(a: ComparedSuite, b: ComparedSuite, sides: Sides): readonly Assessment[] {
   return namesIn(signaturesIn(a), signaturesIn(b)).map((name) => assessed(name, a, b, sides));
@@ -76,7 +74,7 @@ function assessed(name: string, a: ComparedSuite, b: ComparedSuite, sides: Sides
       ...(isWorse && before === undefined && { isNew: true }),
       ...(isUnexplained && !isWorse && { doubt }),
     },
-    needs: open.map(({ test }) => ({ test, reason: "bug", weight: WEIGHT, signature: name })),
+    needs: open.map(({ test }) => ({ test, reason: "bug", signature: name })),
   };
 }
 

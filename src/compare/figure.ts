@@ -36,10 +36,10 @@ interface Terms {
 }
 
 export function shownOf(a: Figure | undefined, b: Figure | undefined): Shown {
-  const valueOf = (figure: Figure | undefined) =>
+  const intervalOf = (figure: Figure | undefined) =>
     figure ? { value: figure.value, low: figure.low, high: figure.high } : "";
   const bounds = { ...(a?.isUnfinished && { a: {} }), ...(b?.isUnfinished && { b: {} }) };
-  return { a: valueOf(a), b: valueOf(b), ...((bounds.a || bounds.b) && { bounds }) };
+  return { a: intervalOf(a), b: intervalOf(b), ...((bounds.a || bounds.b) && { bounds }) };
 }
 
 /** B is better if A fails the same question. */

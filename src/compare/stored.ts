@@ -157,7 +157,7 @@ function withNamesOf(b: Night, { suite, summary, trials, measured }: Night): Com
 /** The nightly workflow deletes the trials of finished nights, but keeps their readings. */
 function readingsIn(directory: SuiteDirectory) {
   const { tests = [] } = directory.has(READINGS.file) ? directory.read(READINGS) : {};
-  return new Map(tests.map(({ id, runs }) => [id, { runs }]));
+  return new Map(tests.map(({ id, ...measured }) => [id, measured]));
 }
 
 function tuningOf(path: string) {

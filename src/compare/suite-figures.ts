@@ -1,5 +1,6 @@
 /** Compares the figures of two suites. Each metric of each test is one question. */
 import { counted } from "../../reports/html/format.ts";
+import { questionOf } from "../campaign/suite/limits/question.ts";
 import { observedIn } from "../decide/estimate.ts";
 import { type Arm, answer } from "../decide/question.ts";
 import { FEWEST_SEEDS } from "../decide/test.ts";
@@ -17,6 +18,7 @@ export interface TestArm extends Arm {
 export interface SuiteQuestion extends SlowdownQuestion<TestArm> {
   /** Set if the margin is a limit of the suite's `maxSlowdown`, which has to hold. */
   readonly isStated: boolean;
+  readonly isReal: boolean;
   /** The margin without any limit. */
   readonly usual: number;
 }
@@ -30,19 +32,23 @@ export function questionsOf(
   return b.summary.cells.flatMap(({ id: test, tested }) => {
     const [before, after] = [a.measured.get(test), b.measured.get(test)];
     if (before === undefined || after === undefined) return [];
-    const [against, arm] = [
-      { ...before, test, side: "a" },
-      { ...after, test, side: "b" },
-    ] as const;
+    const sides = {
+      a: { ...before, test, side: "a" },
+      b: { ...after, test, side: "b" },
+      probeInterval: after.probeInterval,
+    } as const;
+    const isReal = (tested?.place ?? "simulated") !== "simulated";
+    const hasFaults = tested?.faults?.length !== 0;
     return COMPARED.flatMap((figure): SuiteQuestion[] => {
       const { name: metric, margin, isOfFaults } = figure;
       const stated = isWatched(metric) ? maxSlowdown[metric] : undefined;
       const isStated = stated !== undefined;
-      if (!isStated && observedIn([...before.runs, ...after.runs], figure).length === 0) return [];
-      const usual = (tested?.place ?? "simulated") === "simulated" ? margin.simulated : margin.real;
+      const isExpected = isStated && figure.obstacle?.({ hasFaults }) === undefined;
+      if (!isExpected && observedIn([...before.runs, ...after.runs], figure).length === 0) return [];
+      const usual = isReal ? margin.real : margin.simulated;
       // Whoever allows a slower failover also allows what follows from it.
       const allowed = stated ?? Math.max(usual, (isOfFaults && maxSlowdown.failover) || 0);
-      return [{ metric, arm, against, margin: allowed, probeInterval: after.probeInterval, isStated, usual }];
+      return [{ ...questionOf<TestArm>(metric, allowed, sides), isStated, isReal, usual }];
     });
   });
 }
@@ -50,12 +56,13 @@ export function questionsOf(
 export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules): readonly Assessment[] {
   const { sides = LETTERS } = rules;
   const questions = questionsOf(a, b, rules);
-  const among = questions.length;
   const hasTests = new Set(questions.map(({ arm }) => arm.test)).size > 1;
   // A comparison that has too few seeds for every answer has shown nothing.
-  const isThin = questions.every((question) => answer(question, among).seeds < FEWEST_SEEDS);
+  const isThin = questions.every((question) => answer(question).seeds < FEWEST_SEEDS);
   return questions.map((question): Assessment => {
-    const { metric, arm, against, isStated, usual } = question;
+    const { metric, arm, against, isStated, isReal, usual } = question;
+    // As in a night, the limits of the simulated tests share their chance of a wrong answer, and so do those of the real tests.
+    const among = questions.filter((each) => !isStated || (each.isStated && each.isReal === isReal)).length;
     const { test } = arm;
     const figure = COMPARED.find(({ name }) => name === metric) as ComparedMetric;
     const words = `the ${figure.noun}${hasTests ? ` in "${test}"` : ""}`;
@@ -79,8 +86,7 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
     return {
       ...((isStated || !row.isOpen || row.doubt) && { subject }),
       row: { name, ...row, ...(isSlower && { standing: "other" }), ...(isStated && { isAsked: true }) },
-      needs:
-        row.isOpen && !row.bounds ? [{ test, reason: row.doubt ? "doubt" : "precision", weight: 1 }] : [],
+      needs: row.isOpen && !row.bounds ? [{ test, reason: row.doubt ? "doubt" : "precision" }] : [],
     };
   });
 }

@@ -162,7 +162,7 @@ function stateOf(
     const mayPass = [row.a, row.b].every((each) => each !== "broken" && each !== "impossible");
     return {
       row: { ...row, standing: "other", doubt },
-      needs: mayPass ? [{ test: id, reason: "precision", weight: 1 }] : [],
+      needs: mayPass ? [{ test: id, reason: "precision" }] : [],
     };
   }
   // A night also fails a test for a slowdown, or for the script of an open finding.

@@ -131,6 +131,15 @@ it.each<[string, Tuning, Tuning, "worse" | "better" | "not worse" | "unknown"]>(
   );
 });
 
+it("calls a tuning worse that breaks a limit only during the faults", () => {
+  const kept = limited({ latency: 1 }, { latency: 5 });
+  const during = { duringFaults: ["latency"], figures: { latency: { value: 9, low: 7, high: 11 } } };
+  const broken = { ...kept, rated: kept.rated.map((each) => ({ ...each, ...during })) };
+  expect(summaryOfComparison(compare(kept, broken)).headline).toMatch(
+    /^B is worse: the latency .* limit of 5/,
+  );
+});
+
 it("says which configurations were not compared", () => {
   const { scope } = compare(
     tuning({ outage: 1 }, { names: ["w", "x"] }),
@@ -249,7 +258,7 @@ it("gives a stored run of a study the study's latency in its report, in serve an
     ["latency", "median latency, ms", 4],
     ["latency-p99", "latency of 99 in 100, ms", 6],
   ]) {
-    const values = readings.map(({ samples }) => samples[metric].value);
+    const values = readings.map(({ figures }) => figures[metric].value);
     expect(rows.find((row) => row.name === name)).toMatchObject({
       a: { value: values[0] },
       b: { value: values[1] },

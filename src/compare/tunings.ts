@@ -179,7 +179,7 @@ function assessed(
   const margin =
     isGoal || isDeterministic(b.plan ?? {}) ? stated : Math.max(stated, metricOf(metric).margin.real);
   const change = rowOf(
-    { metric, arm, against, margin, probeInterval: b.plan?.probeInterval },
+    { metric, arm, against, margin, probeInterval: b.plan?.probeInterval, comparesMaxima: true },
     {
       among,
       shown,
@@ -187,9 +187,8 @@ function assessed(
       ...(isGoal && { tolerance: margin }),
     },
   );
-  const [wasBroken, isBroken] = [against, arm].map(
-    (side) =>
-      limit !== undefined && answer({ metric, arm: side, against: limit }, among).decision === "broken",
+  const [wasBroken, isBroken] = [a, b].map(
+    (side) => limit !== undefined && breaks(side, metric, limit, among),
   );
   const isCrossed = wasBroken !== isBroken && change.seeds !== 0 && change.standing !== "worse";
   const row = {
@@ -202,6 +201,13 @@ function assessed(
   const doubt = `the ${nounOf(metric)} differs, but A and B measured it in different ways; run the older study again`;
   const differs = row.standing !== "same" || ("doubt" in row && shown.b !== "");
   return { ...row, standing: "same", isOpen: true, ...(differs && { doubt }) };
+}
+
+/** A stored study lacks the parts of its runs during the faults, but has the interval that the test gave them. */
+function breaks(rated: Rated, metric: string, limit: number, among: number): boolean {
+  const part = rated.duringFaults?.includes(metric) ? rated.figures[metric] : undefined;
+  if (part) return metricOf(metric).better === "less" ? part.low > limit : part.high < limit;
+  return answer({ metric, arm: armOf(rated), against: limit }, among).decision === "broken";
 }
 
 function guarantees(a: string, b: string): Difference {

@@ -19,7 +19,15 @@ import type { Cell } from "./suite.ts";
 import { hasFigures, type Trial } from "./trial.ts";
 
 const Readings = z.object({
-  tests: z.array(z.object({ id: z.string(), runs: z.array(Measurement).readonly() })).readonly(),
+  tests: z
+    .array(
+      z.object({
+        id: z.string(),
+        probeInterval: z.number().optional(),
+        runs: z.array(Measurement).readonly(),
+      }),
+    )
+    .readonly(),
 });
 
 export const READINGS: Shelf<z.infer<typeof Readings>> = {
@@ -91,8 +99,9 @@ export function measurementsOf(
 /** No question looks at more runs than are kept. */
 export function readingsOf(cells: readonly Cell[], trials: readonly Trial[]): z.infer<typeof Readings> {
   const byTest = groupBy(trials, ({ cell }) => cell);
-  const tests = cells.filter(isMeasured).map(({ id }) => ({
+  const tests = cells.filter(isMeasured).map(({ id, plan: { probeInterval } }) => ({
     id,
+    probeInterval,
     runs: runsWithFigures(byTest.get(id) ?? [])
       .filter(hasFigures)
       .slice(0, LOOKS.at(-1))

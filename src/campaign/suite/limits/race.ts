@@ -7,6 +7,7 @@ import type { SideName } from "../commits/tests.ts";
 import { measurementOf } from "../readings.ts";
 import { type Cell, isSimulated } from "../suite.ts";
 import type { Trial } from "../trial.ts";
+import { questionOf } from "./question.ts";
 
 /** The seconds for measuring runs, unless the user gives a budget. */
 export const USUAL_SECONDS = 1_200;
@@ -75,7 +76,7 @@ export async function raceTests<Own extends Contest>(
     const asked = own.flatMap((contest) =>
       [...contest.margins].map(([metric, margin]) => {
         const { probeInterval } = contest.cell.plan;
-        return { contest, metric, arm: contest.b, against: contest.a, margin, probeInterval };
+        return { contest, ...questionOf(metric, margin, { a: contest.a, b: contest.b, probeInterval }) };
       }),
     );
     let isOutOfTime = false;
