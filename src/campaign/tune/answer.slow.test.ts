@@ -138,7 +138,7 @@ describe("a study without a goal or limits", () => {
   it.each([
     [1.25, 0.9, "The mean outage is worse with c1 than with c0"],
     [1, 0.4, "Nothing is worse with c1 than with c0"],
-    [1.1, 0.9, "Cannot tell whether anything is worse with c1 than with c0"],
+    [1.1, 0.9, "Undecided, but c1 looks worse"],
   ])(
     "adds seeds within its budget, for a factor of %s and a noise of %s",
     async (factor, noise, headline) => {
