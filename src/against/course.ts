@@ -40,7 +40,7 @@ interface TestContest extends Contest {
 }
 
 /** Without a budget, a simulated metric that neither has a limit nor looks worse gets no new round after so many seconds. */
-const SECONDS_FOR_PRECISION = 90;
+const SECONDS_FOR_PRECISION = 150;
 /** The seeds of a test that goes on until the budget ends. */
 const ENDLESS = 1_000_000;
 
