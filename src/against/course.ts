@@ -22,6 +22,7 @@ import { shows } from "../compare/bugs.ts";
 import { questionsOf } from "../compare/suite-figures.ts";
 import { compareSuites, type SuitesCompared } from "../compare/suites.ts";
 import { LOOKS } from "../decide/race.ts";
+import { SEEDS_FOR_RARE_EVENTS } from "../decide/test.ts";
 import { tally } from "./tally.ts";
 
 export type Runner = Pick<CheckoutRunner, "announce" | "run" | "spent">;
@@ -150,8 +151,10 @@ export class Course {
             (!isSimulated(cell) || spent() > budget) &&
             limitsOn(cell, this.#terms).length === 0 &&
             !needs.some(({ test, reason }) => test === cell.id && reason === "doubt");
+        // Once B is worse, the other questions do not matter. The race itself knows when fewer seeds settle that.
         return !assessments.some(
-          ({ subject, row }) => subject?.kind === "limit" && row?.standing === "worse",
+          ({ subject, row }) =>
+            subject?.kind === "limit" && row?.standing === "worse" && Number(row.seeds) >= SEEDS_FOR_RARE_EVENTS,
         );
       },
     };

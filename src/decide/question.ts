@@ -64,8 +64,8 @@ const PROBE_INTERVAL = 0.1;
 /** If none of so many requests is slow, fewer than 1% of all are, by Wilson's interval at 95%. */
 const REQUESTS_FOR_P99 = 381;
 
-/** `among` is the number of questions that the command asks. */
-export function answer(question: Question, among = 1): Answer {
+/** `among` is the number of questions that the command asks, and `looks` says how often it may ask this one. */
+export function answer(question: Question, among = 1, looks = 1): Answer {
   const metric = metricOf(question.metric);
   const { against } = question;
   const all = observedIn(question.arm.runs, metric);
@@ -86,7 +86,7 @@ export function answer(question: Question, among = 1): Answer {
       ? decideMaximum(pairs)
       : isMaximum && question.comparesMaxima
         ? decideMaxima(pairs, among)
-        : decide(pairs, among);
+        : decide(pairs, among, looks);
   const isUnfinished = (runs: readonly Observed[] = []): boolean =>
     hasLowerBound(metric, runs, histograms !== undefined);
   // The true value of an unfinished figure is higher, which is worse unless more is better.

@@ -25,11 +25,15 @@ export function roomFor(seeds: number): number {
   return seeds < SEEDS_FOR_RARE_EVENTS ? 1.5 : 1;
 }
 
-/** A command that asks several `questions` breaks any of them by chance as seldom as it would break a single one. */
-export function decide(pairs: readonly Pair[], questions = 1): Decision {
+/**
+ * A command that asks several `questions` breaks any of them by chance as seldom as it would break a single one. In the same
+ * way, a question that gets several `looks` holds by chance as seldom as with a single look.
+ */
+export function decide(pairs: readonly Pair[], questions = 1, looks = 1): Decision {
   if (pairs.length < FEWEST_SEEDS) return "open";
   const room = roomFor(pairs.length);
-  if (upperBound(pairs.map(({ a, b }) => room * b - a)) <= 0) return "held";
+  const shortfall = pairs.map(({ a, b }) => room * b - a);
+  if (upperBound(shortfall, looks) <= 0) return "held";
   const excess = pairs.map(({ a, b }) => b - a);
   return lowerBound(excess, questions) > 0 ? "broken" : "open";
 }
