@@ -7,6 +7,18 @@ import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { type Paths, writeSummary } from "../campaign/output/files.ts";
 import { requireFolderOfBugs } from "../campaign/suite/bugs/other-folders.ts";
+import { CheckoutRunner } from "../campaign/suite/commits/runner.ts";
+import type { Round } from "../campaign/suite/commits/side.ts";
+import { runRound } from "../campaign/suite/commits/side.ts";
+import { commitsOf, prepareSides, remarkOnFork, type Subject } from "../campaign/suite/commits/sides.ts";
+import {
+  isNewInB,
+  matchTests,
+  relocated,
+  remarksOn,
+  type SideName,
+  type Test,
+} from "../campaign/suite/commits/tests.ts";
 import { notChecked, settle, uncheckedIn } from "../campaign/suite/declarations.ts";
 import { requireMeasurable } from "../campaign/suite/limits/declared.ts";
 import { nameOfTest } from "../campaign/suite/scope.ts";
@@ -22,23 +34,11 @@ import type { Complete } from "../settings/spellings.ts";
 import { CampaignFiles } from "../store/campaign-files.ts";
 import { shortHash } from "../store/commit.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { Course } from "./course.ts";
 import { declarationsOf } from "./declarations.ts";
 import { explainBugs } from "./findings.ts";
 import { compareScripts, retiredSince } from "./known-bugs.ts";
 import { COMPARISONS, type Outcome, SIDES, summaryOfOutcome } from "./outcome.ts";
-import { Course } from "./course.ts";
-import { CheckoutRunner } from "../campaign/suite/commits/runner.ts";
-import { runRound } from "../campaign/suite/commits/side.ts";
-import { commitsOf, prepareSides, remarkOnFork, type Subject } from "../campaign/suite/commits/sides.ts";
-import type { Round } from "../campaign/suite/commits/side.ts";
-import {
-  isNewInB,
-  matchTests,
-  relocated,
-  remarksOn,
-  type SideName,
-  type Test,
-} from "../campaign/suite/commits/tests.ts";
 
 export interface Request extends Subject {
   /** In seconds, without the builds. */

@@ -154,7 +154,9 @@ export class Course {
         // Once B is worse, the other questions do not matter. The race itself knows when fewer seeds settle that.
         return !assessments.some(
           ({ subject, row }) =>
-            subject?.kind === "limit" && row?.standing === "worse" && Number(row.seeds) >= SEEDS_FOR_RARE_EVENTS,
+            subject?.kind === "limit" &&
+            row?.standing === "worse" &&
+            Number(row.seeds) >= SEEDS_FOR_RARE_EVENTS,
         );
       },
     };

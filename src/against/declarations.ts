@@ -1,9 +1,10 @@
 /** The declarations from which a comparison with a commit gets its verdict. */
+
+import type { Test } from "../campaign/suite/commits/tests.ts";
 import { broken, type Declaration, held, notChecked } from "../campaign/suite/declarations.ts";
 import type { Suite } from "../campaign/suite/suite.ts";
 import type { Assessment } from "../compare/assessment.ts";
 import { WATCHED, watchedMetric } from "../metrics/table.ts";
-import type { Test } from "../campaign/suite/commits/tests.ts";
 
 const STEPS = {
   rename: "Give the test its former name, or remove the former test in a change of its own.",

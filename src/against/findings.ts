@@ -1,13 +1,13 @@
 /** Explains the bugs that count against the working tree. The rounds shrink nothing, since most failures may be old. */
 import { groupBy } from "../../core/history/group.ts";
+import type { Round } from "../campaign/suite/commits/side.ts";
+import type { Batch } from "../campaign/suite/commits/tests.ts";
 import { isSimulated } from "../campaign/suite/suite.ts";
 import { shows } from "../compare/bugs.ts";
 import { FINDINGS } from "../compare/suites.ts";
 import type { TrackedFinding } from "../findings/finding.ts";
-import type { Outcome } from "./outcome.ts";
 import type { Course } from "./course.ts";
-import type { Round } from "../campaign/suite/commits/side.ts";
-import type { Batch } from "../campaign/suite/commits/tests.ts";
+import type { Outcome } from "./outcome.ts";
 
 /**
  * `shrink` runs one failing trial of each bug again on B. Only that tells an accepted finding from another bug, so the

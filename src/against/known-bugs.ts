@@ -1,6 +1,8 @@
 /** Runs the scripts of the known bugs on the working tree. Those that fail there also run on the commit. */
 import { join } from "node:path";
 import { unlessThrown } from "../../core/attempt.ts";
+import type { Round } from "../campaign/suite/commits/side.ts";
+import type { Batch, SideName, Test } from "../campaign/suite/commits/tests.ts";
 import { broken, type Declaration, held, notChecked } from "../campaign/suite/declarations.ts";
 import { isSimulated } from "../campaign/suite/suite.ts";
 import type { Difference } from "../compare/comparison.ts";
@@ -9,8 +11,6 @@ import { FindingRecords } from "../findings/records.ts";
 import type { KnownBug } from "../findings/set/bug-set.ts";
 import { readSaved, recordOfSaved, SAVED } from "../findings/set/saved.ts";
 import { isDeterministic } from "../registry.ts";
-import type { Round } from "../campaign/suite/commits/side.ts";
-import type { Batch, SideName, Test } from "../campaign/suite/commits/tests.ts";
 
 export interface KnownBugs {
   readonly declarations: readonly Declaration[];

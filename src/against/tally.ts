@@ -1,13 +1,13 @@
 /** Adds up the rounds of one side, as if they were one night. */
 import { groupBy } from "../../core/history/group.ts";
 import { isMostlyUnknown } from "../campaign/hunt/evidence.ts";
+import type { Round } from "../campaign/suite/commits/side.ts";
+import type { Test } from "../campaign/suite/commits/tests.ts";
+import { measurementsOf } from "../campaign/suite/readings.ts";
 import type { CellState } from "../campaign/suite/summary.ts";
 import { failuresIn, type Trial } from "../campaign/suite/trial.ts";
 import type { ComparedCell, ComparedSuite } from "../compare/assessment.ts";
-import type { Round } from "../campaign/suite/commits/side.ts";
-import { measurementsOf } from "../campaign/suite/readings.ts";
 import { signatureOf } from "../findings/violation.ts";
-import type { Test } from "../campaign/suite/commits/tests.ts";
 
 /** `tests` are those that the side has. The signatures of `accepted` findings fail nothing. */
 export function tally(

@@ -6,9 +6,9 @@
 import { describe, expect, it } from "vitest";
 import { request, serve } from "../../cluster/simulator/models/rpc.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import { withStudyLoad } from "../../src/campaign/study-load.ts";
 import { asCapacities } from "../../src/campaign/tune/load/keeping-up.ts";
 import { loadFiguresOf } from "../../src/campaign/tune/load/profile.ts";
-import { withStudyLoad } from "../../src/campaign/study-load.ts";
 import { MeasuredRun } from "../../src/metrics/measured-run.ts";
 import { metrics, withKinds } from "../../src/metrics/table.ts";
 import { builtins, workloadsFor } from "../../src/registry.ts";

@@ -1,10 +1,11 @@
 /** Plays the rounds of a comparison with trials that are drawn instead of run, on a clock that only they advance. */
+
+import { matchTests, type SideName } from "../../campaign/suite/commits/tests.ts";
 import type { Suite } from "../../campaign/suite/suite.ts";
 import { summarize } from "../../campaign/suite/summary.ts";
 import type { Trial } from "../../campaign/suite/trial.ts";
 import { comparison } from "../../compare/comparison.ts";
 import { Course, type Runner } from "../course.ts";
-import { matchTests, type SideName } from "../../campaign/suite/commits/tests.ts";
 
 export type DrawnTrial = Partial<Trial> & { readonly cpuSeconds: number };
 

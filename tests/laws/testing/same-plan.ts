@@ -9,17 +9,17 @@ import type { Run } from "../../../core/runner/run.ts";
 import type { Omission, Scope } from "../../../core/scope.ts";
 import { exitCodeOf, type Summary, spansOf } from "../../../src/campaign/output/summary.ts";
 import { terminalLines } from "../../../src/campaign/output/terminal.ts";
-import { figuresOfRun } from "../../../src/campaign/suite/figures.ts";
 import { withStudyLoad } from "../../../src/campaign/study-load.ts";
-import { estimate } from "../../../src/decide/estimate.ts";
-import { measure } from "../../../src/decide/measurement.ts";
-import { MeasuredRun } from "../../../src/metrics/measured-run.ts";
-import { WATCHED } from "../../../src/metrics/table.ts";
+import { figuresOfRun } from "../../../src/campaign/suite/figures.ts";
 import { summaryOfSuite } from "../../../src/campaign/suite/output.ts";
 import { summaryOfSweep } from "../../../src/campaign/sweep/output.ts";
 import { summaryOfTuning } from "../../../src/campaign/tune/output.ts";
 import type { Study } from "../../../src/campaign/tune/study.ts";
 import { type CampaignOptions, suite, sweep, tune } from "../../../src/campaigns.ts";
+import { estimate } from "../../../src/decide/estimate.ts";
+import { measure } from "../../../src/decide/measurement.ts";
+import { MeasuredRun } from "../../../src/metrics/measured-run.ts";
+import { WATCHED } from "../../../src/metrics/table.ts";
 import { projectOf } from "../../../src/project/config.ts";
 import { runInMemory } from "../../../src/run/stored-run.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
@@ -129,7 +129,8 @@ async function expectOfSuite(
     const measuring = withStudyLoad({ ...plan, seed: 0, measuredLoad: true }, WATCHED, project);
     const run = await runInMemory(measuring, project);
     const measured = run.result.validity === "valid" ? [measure(new MeasuredRun(run), WATCHED)] : [];
-    for (const figure of WATCHED) expect(cell?.figures?.medians[figure]).toBe(estimate(figure, measured)?.value);
+    for (const figure of WATCHED)
+      expect(cell?.figures?.medians[figure]).toBe(estimate(figure, measured)?.value);
   }
   const states = night.cells.map(({ state }) => state);
   expect(codeOf(summary)).toBe(

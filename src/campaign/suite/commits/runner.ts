@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { asTask } from "../../../../core/runner/tasks.ts";
 import { sumOf } from "../../../../core/statistics.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { isSimulated } from "../suite.ts";
 import { Untestable } from "../../../checkout/scratch.ts";
+import { isSimulated } from "../suite.ts";
 import { type Round, runRound, type Side, untestable } from "./side.ts";
 import type { Batch, SideName } from "./tests.ts";
 

@@ -5,16 +5,16 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { UsageError } from "../../../../core/usage-error.ts";
-import { SUITES } from "../output.ts";
-import type { Suite } from "../suite.ts";
-import { latest, Trial } from "../trial.ts";
 import { ForeignCode } from "../../../checkout/changes.ts";
 import { Untestable } from "../../../checkout/scratch.ts";
 import { isReachable } from "../../../checkout/uncommitted.ts";
 import type { WorkingCopy } from "../../../checkout/working-copy.ts";
 import { CampaignFiles } from "../../../store/campaign-files.ts";
 import { regularText } from "../../../store/stored-json.ts";
+import { SUITES } from "../output.ts";
+import type { Suite } from "../suite.ts";
 import type { SuiteSummary } from "../summary.ts";
+import { latest, Trial } from "../trial.ts";
 import { type Batch, type SideName, suiteOfRound } from "./tests.ts";
 
 /** Tells `faultline suite` that it is one side of a comparison. Earlier releases ignore a variable, but would refuse a flag. */

@@ -4,10 +4,10 @@ import { unlessThrown } from "../../../../core/attempt.ts";
 import { isObject } from "../../../../core/history/json.ts";
 import { combinations, type PlanInput } from "../../../../core/plan.ts";
 import { listed } from "../../../../reports/html/format.ts";
+import { byPath, type Complete, type Settings } from "../../../settings/spellings.ts";
 import { counterparts, doubtOf, isOption, outlinesOf } from "../limits/matching.ts";
 import { canonicalJson, kindOf } from "../readings.ts";
 import { type Cell, cellsOf, choicesIn, eachOnce, type Matrix, plansOf, type Suite } from "../suite.ts";
-import { byPath, type Complete, type Settings } from "../../../settings/spellings.ts";
 
 /** A is the commit, and B is the working tree. */
 export type SideName = "a" | "b";
