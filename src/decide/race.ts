@@ -24,21 +24,24 @@ export async function race<Side extends Arm>(given: Race<Side>): Promise<Map<Que
     const answers = new Map(
       questions.map((question) => [question, answer(question, given.among ?? questions.length)]),
     );
-    const round = nextRound(answers);
+    const round = nextRound(answers, given.among ?? questions.length);
     if (!goesOn || round.size === 0) return answers;
     goesOn = await given.run(round);
   }
 }
 
 /** How many seeds each arm should have after the next round. Arms that need no further seed are left out. */
-function nextRound<Side extends Arm>(answers: ReadonlyMap<Question<Side>, Answer>): Map<Side, number> {
+function nextRound<Side extends Arm>(
+  answers: ReadonlyMap<Question<Side>, Answer>,
+  among: number,
+): Map<Side, number> {
   const round = new Map<Side, number>();
   for (const [question, given] of answers) {
     const [{ arm, against }, { doubt }] = [question, given];
     const arms = typeof against === "number" ? [arm] : [arm, against];
     const fewest = Math.min(...arms.map(({ runs }) => runs.length));
     const isHopeless = fewest >= LOOKS[0] && (doubt === "no data" || doubt === "unfinished");
-    if (isSettled(question, given, answers.size) || isHopeless) continue;
+    if (isSettled(question, given, among) || isHopeless) continue;
     const recorded = arms.flatMap(({ runs, isRecorded }) => (isRecorded ? runs.length : []));
     const next = Math.min(LOOKS.find((look) => look > fewest) ?? fewest, ...recorded);
     for (const each of arms)

@@ -14,7 +14,7 @@ import { isBeyondLimit, limitText, named } from "./words.ts";
 
 export interface Verdict {
   readonly rating: Rating;
-  /** The questions for which further seeds could change the study's answer, if they are open. */
+  /** The questions for which further seeds could change the study's answer. The race tells which of them are settled. */
   readonly pending: readonly Asked[];
 }
 
@@ -67,13 +67,14 @@ function byLimits(study: Study, own: Figured, all: readonly Figured[]): Verdict 
   if (!beyond && all.some((other) => freeSizes([own, other]).length > 0))
     return final({ standing: "undecided", reason: `${reason}, but ${FREE_BYTES}`, obstacle: FREE_BYTES });
   const telling = beyond ?? open[0];
-  if (telling === undefined) return final({ standing: "measured", reason, keepsLimits: true });
+  const pending = own.limits;
+  if (telling === undefined) return { rating: { standing: "measured", reason, keepsLimits: true }, pending };
   const why =
     telling.doubt === "few requests"
       ? "the requests are too few for that percentile; raise the rate, the duration or the seeds"
       : `${telling.seeds} runs do not prove that`;
   const standing = beyond ? "doubtful" : "undecided";
-  return { rating: { standing, reason: `${against(telling)}, but ${why}`, ...unproven }, pending: open };
+  return { rating: { standing, reason: `${against(telling)}, but ${why}`, ...unproven }, pending };
 }
 
 /** Only a configuration with a flaw can be better than the best, and the flaw then gives its standing. */
@@ -139,7 +140,11 @@ function byBaseline(study: Study, all: readonly Figured[], alone: readonly Verdi
       return doubt === "no data" || doubt === "unfinished" ? "unmeasured" : "undecided";
     };
     const changes = Object.fromEntries(answers.map((each) => [each.question.metric, changeBy(each)]));
-    const open = answers.filter(({ question }) => changes[question.metric] === "undecided");
-    return { rating: { ...rating, changes }, pending: Object.values(changes).includes("worse") ? [] : open };
+    const having = (...wanted: readonly Change[]): Asked[] =>
+      answers.filter(({ question }) => wanted.includes(changes[question.metric] as Change));
+    const gains = having("better").map(({ question }) => askAgainst(study, question.metric, baseline, own));
+    const losses = having("worse");
+    const pending = losses.length > 0 ? losses : [...having("undecided", "no worse"), ...gains];
+    return { rating: { ...rating, changes }, pending };
   });
 }
