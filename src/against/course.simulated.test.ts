@@ -43,7 +43,7 @@ async function answersOf(count: number, a: Store, b: Store, fields = {}, budget?
 
 it.each<[string, Store, Store, RegExp, object?]>([
   ["a harmless commit", usual, usual, /^not worse/],
-  ["a slower failover", usual, slower(1.2), /^worse: .*failover time rises/],
+  ["a slower failover", usual, slower(1.2), /^worse: .*failover time in "\w+" rises/],
   ["a slower failover in one test", usual, inOne(slower(1.3)), /^worse: .*failover time/],
   [
     "a slowdown within its limit",
