@@ -441,6 +441,7 @@ describe("the report of a pass", () => {
       faults: ["kill"],
       target: "leaders",
       faultInterval: 5,
+      probeInterval: 0.1,
       seed: 3,
       duration: 15,
     });
