@@ -106,7 +106,8 @@ export class ArrivalQueues {
     const heads: number[] = [];
     for (let request of this.#heads) {
       while (this.dueTime(request) + this.#timeout <= now) request += this.#heads.length;
-      if (request < this.#count || !this.#isOver(now)) heads.push(request);
+      // Only further requests show the clients that a node serves again, so the load outlasts the wait for a retry.
+      if (request < this.#count || !this.#isOver(now) || this.failover?.hasWaiting) heads.push(request);
     }
     return heads.sort((a, b) => a - b);
   }

@@ -71,6 +71,11 @@ export class Failover {
     return [...this.#routes.values()].some(({ breakers }) => breakers[node]?.openedAt !== undefined);
   }
 
+  /** Whether some request waits for another attempt. */
+  get hasWaiting(): boolean {
+    return this.#routes.values().some(({ waiting }) => waiting.size > 0);
+  }
+
   /** Notes what hangs or has timed out by now. Returns when to look again; undefined if no request is open. */
   advance(now: Nanos): Nanos | undefined {
     let next = Infinity;

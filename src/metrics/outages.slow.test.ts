@@ -43,3 +43,16 @@ it("a run without probes has no outage, and says why", async () => {
     missing: { "longest-outage": expect.stringContaining("probeInterval") },
   });
 });
+
+it("an outage that ends with the load loses no request that a retry would serve", async () => {
+  const faultSchedule = [
+    { at: 1, fault: "pause", target: "leader", duration: 1 },
+    { at: 4, fault: "kill", target: "leader" },
+  ];
+  const steady = { network: { latencyMs: 0.25, steady: true }, disk: { steady: true } };
+  const plan = { workload: "set", nodes: 3, rate: 20, duration: 6, seed: 1, faultSchedule, ...steady };
+  const loaded = withStudyLoad({ ...plan, raftkv: { electionTicks: 15 } }, ["outage", "unserved"], builtins);
+  const measured = new MeasuredRun(await runInMemory(loaded, builtins));
+  expect(measured.sample("longest-outage").value).toBeCloseTo(1.9, 1);
+  expect(measured.sample("unserved").value).toBe(0);
+});
