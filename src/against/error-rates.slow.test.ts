@@ -29,8 +29,9 @@ describe("with repeated looks", () => {
   const justOver = QUESTIONS["just over it, not worse"];
   const onRealNodes = REPEATED_LOOKS["night on real nodes"];
 
-  it("a study seldom passes a maximum that is just over its limit", async () => {
-    const share = await shareOf(studyOfLimit("longest-outage"), justOver, (random) => random.next(), 300);
+  it("a study seldom passes a limit on a maximum that a tenth of the runs exceed", async () => {
+    const draw = (random) => random.next() / 0.9;
+    const share = await shareOf(studyOfLimit("longest-outage"), justOver, draw, 300);
     expect(share).toBeLessThan(0.06);
   });
 
