@@ -30,7 +30,7 @@ const obstacle = fc.constantFrom<object>(
   { faults: FAULTS },
   { faults: [] },
   { duration: 0.5 },
-  { availability: { outage: 0.1 } },
+  { availability: { outage: 0.1 }, probeInterval: 0.05 },
   { faultSchedule: undefined },
   { faults: [], script: [{ f: "add" }, { f: "read", key: "ignored" }] },
 );
