@@ -23,8 +23,8 @@ interface Tree {
   readonly slowness: number;
   readonly name: string;
   readonly duration: number;
-  /** The line of the suite, and the slowness of the code that it stands for. */
-  readonly reference: { readonly line: string; readonly slowness: number };
+  /** The line of the suite, and the code and the test that it stands for. */
+  readonly reference: { readonly line: string } & Omit<Tree, "reference">;
 }
 
 interface Commit {
@@ -56,16 +56,12 @@ it.each(STORIES)(
           return { hash: project.commit(), tree };
         };
         /** The reference that stands for the code of this commit. A file is committed with the next change. */
-        const referenceAt = async ({ hash, tree: { slowness } }: Commit): Promise<Tree["reference"]> => {
+        const referenceAt = async ({ hash, tree }: Commit): Promise<Tree["reference"]> => {
           if (!hasFile) await project.night("whole", { saveReference: FILE });
-          return { line: hasFile ? hash : FILE, slowness };
+          return { ...tree, line: hasFile ? hash : FILE };
         };
-        const first = commit({
-          slowness: 0,
-          name: "load",
-          duration: 2,
-          reference: { line: FILE, slowness: 0 },
-        });
+        const original = { slowness: 0, name: "load", duration: 2 };
+        const first = commit({ ...original, reference: { ...original, line: FILE } });
         let head = commit({ ...first.tree, reference: await referenceAt(first) });
         const commits = [head];
         for (let day = 1; day <= days; day++) {
@@ -110,7 +106,10 @@ it.each(STORIES)(
           project.note(`night ${day}: ${course}, ${steps} steps slower than its reference`);
           const options = { first: LUCKY + 100 * day, ...(hasFile && { configFile: CONFIG_FILE }) };
           const outcome = await project.night(course, options);
-          if (outcome) expectVerdict(outcome, steps > 1 ? "invalid" : "valid");
+          const { name, duration, reference } = head.tree;
+          // A file cannot tell which of its tests has become one with another name and other settings.
+          const isLost = !hasFile && name !== reference.name && duration !== reference.duration;
+          if (outcome) expectVerdict(outcome, isLost ? "unknown" : steps > 1 ? "invalid" : "valid");
         }
         if (!hasFile) return;
         // An uncommitted change is never a part of its reference, even if Git is told to overlook the change.
@@ -148,8 +147,8 @@ it.each(["in memory", "in a file"].slice(0, cases({ quick: 1, long: 2 })))(
         project.commit();
         project.note(`night ${day}`);
         const options = { first: LUCKY + 100 * day, ...(hasFile && { configFile: CONFIG_FILE }) };
-        // A file has to be saved again for a new test.
-        const saving = !hasFile && (day === 1 || day === 17) && { saveReference: FILE };
+        // A file has to be saved again for a new test, and for one that has both another name and other settings.
+        const saving = !hasFile && [1, 9, 17].includes(day) && { saveReference: FILE };
         expectVerdict(await project.night("whole", { ...options, ...saving }), "valid");
       }
     }),
