@@ -1,4 +1,5 @@
 /** Makes the measuring runs of a night, and checks each limit on each test that can measure it. */
+import { unlessDiskFull } from "../../../../cluster/full-disk.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
 import { SEEDS_FOR_RARE_EVENTS } from "../../../decide/test.ts";
 import { isInterrupted } from "../../../findings/session.ts";
@@ -88,7 +89,7 @@ export async function checkLimits(
     },
   );
   const { trials: measuring, failures } = tonight;
-  for (const trial of failures) night.record(trial);
+  for (const trial of failures) unlessDiskFull(() => night.record(trial));
   const untried = cells.filter(({ id, impossible }) => impossible === undefined && !ran.has(id));
   return { ...resultsOf(checks, raced, untried, night, tonight), measuring, failures };
 }
