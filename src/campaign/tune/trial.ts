@@ -212,8 +212,9 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     ...(!isReal && { fingerprint: fingerprintOf(run) }),
   };
   const { throughput, "latency-p99": p99 } = measured.figures(["throughput", "latency-p99"]).figures;
-  const served = measured.requests.filter(({ outcome }) => outcome === "served");
-  const responseTimes = served.reduce((sum, { sent = 0, end = 0 }) => sum + end - sent, 0);
+  const sent = measured.requests.filter(({ outcome }) => outcome !== "unsent");
+  const served = sent.filter(({ outcome }) => outcome === "served");
+  const responseTimes = served.reduce((sum, { sent: from = 0, end = 0 }) => sum + end - from, 0);
   const limits = capacity?.limits ?? {};
   const ceilings = {
     violation: validity === "invalid",
@@ -225,7 +226,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     load: { rate: plan.rate, duration: plan.duration, concurrency: plan.concurrency },
     throughput: throughput?.value ?? 0,
     p99: p99?.value,
-    rejected: (reading.load?.rejected ?? 0) + (reading.load?.conflicted ?? 0),
+    rejected: (sent.length - served.length) / Math.max(1, sent.length),
     responseTime: responseTimes / Math.max(1, served.length),
     keepsLimits: Object.entries(limits).every(([metric, limit]) =>
       [figures[metric], duringFaults({ limits }, metric, reading).figures[metric]].every(

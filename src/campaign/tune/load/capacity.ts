@@ -14,7 +14,7 @@ export interface Step {
   readonly load: StepLoad;
   /** Successful operations a second. */
   readonly throughput: number;
-  /** The share of the requests that the system rejected, as it does to shed load. */
+  /** The share of the sent requests that the system did not serve, as when it sheds load. */
   readonly rejected: number;
   /** The mean seconds from sending a successful request until its response. */
   readonly responseTime: number;

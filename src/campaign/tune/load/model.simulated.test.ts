@@ -92,16 +92,16 @@ describe("latency", () => {
   });
 
   it("does not recommend a configuration that is fast because it rejects requests", async () => {
-    const { rated, remarks, answer } = await study({
+    const { rated } = await study({
       base: { rate: 50, duration: 2 },
       settings: { slow: { "model.delayMs": 200 }, refusing: { "model.refusesEvery": 10 } },
-      metrics: ["latency-p99"],
+      metrics: ["latency-p99", "unserved"],
       goal: "latency-p99",
       seeds: 7,
     });
-    expect(rated.map(({ standing }) => standing)).toEqual(["best", "doubtful"]);
-    expect(answer).toMatch(/undecided.*it fails 10% of its requests/);
-    expect(remarks.join()).toContain("With refusing, 10% of the requests were rejected");
+    expect(rated.map(({ standing }) => standing)).toEqual(["best", "worse"]);
+    expect(rated[1].figures.unserved.value).toBe(10);
+    expect(rated[1].lowerBounds).toContain("latency-p99");
   });
 
   it("counts the requests that were never sent, since a freeze outlasted their timeout", async () => {
