@@ -102,7 +102,7 @@ export function latencyOf({ outcome, due, end = due }: RequestRecord): number {
 }
 
 /** The requests that have a latency. A response that refuses a request says nothing about the time that serving it takes. */
-export function timedAmong(requests: readonly RequestRecord[]): RequestRecord[] {
+function timedAmong(requests: readonly RequestRecord[]): RequestRecord[] {
   return requests.filter(({ outcome }) => outcome !== "conflicted" && outcome !== "rejected");
 }
 

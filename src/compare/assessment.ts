@@ -11,7 +11,7 @@ import type { Difference, Sides } from "./comparison.ts";
 export type ComparedTrial = Pick<Trial, "cell" | "seed" | "failures" | "seen">;
 
 /** The measuring runs of one test on one side. */
-export interface Measured extends Arm {
+interface Measured extends Arm {
   /** In seconds, if the test does not have the default. */
   readonly probeInterval?: number | undefined;
 }

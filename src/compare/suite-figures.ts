@@ -10,7 +10,7 @@ import { LETTERS } from "./comparison.ts";
 import { rowOf, type SlowdownQuestion } from "./figure.ts";
 
 /** One test on one side. */
-export interface TestArm extends Arm {
+interface TestArm extends Arm {
   readonly test: string;
   readonly side: "a" | "b";
 }

@@ -48,7 +48,7 @@ export interface Question<Side extends Arm = Arm> {
  * Why a question is open. More seeds help with `few seeds`, `few requests` and `too close`. An arm has `no data` if none of
  * its runs has the metric. An `unfinished` figure can break a limit, but cannot keep one.
  */
-export type Doubt = "few seeds" | "few requests" | "too close" | "no data" | "unfinished";
+type Doubt = "few seeds" | "few requests" | "too close" | "no data" | "unfinished";
 
 export interface Answer {
   readonly decision: Decision;

@@ -4,7 +4,7 @@
 const CHANCE = 0.025;
 
 /** If none of so many runs has shown an event, it may still hit up to this share of all runs. */
-export function missedShare(runs: number): number {
+function missedShare(runs: number): number {
   return 1 - Math.exp(Math.log(CHANCE) / runs);
 }
 

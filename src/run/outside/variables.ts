@@ -15,7 +15,7 @@ export function variablesOf(project: Project): readonly string[] {
 }
 
 /** Tells the values of a variable apart. The digest is too short to give a password away. */
-export function valueDigest(name: string): string {
+function valueDigest(name: string): string {
   return digestOf(process.env[name] ?? "", 4);
 }
 
