@@ -121,7 +121,8 @@ describe("four nights with limits", () => {
 
   it("have a study that runs again with the same fields, and is compared with the new result", async () => {
     const { call, json } = project();
-    expect(await call("tune tuning.yaml --jobs 1 --json new.json")).toMatchObject({ status: 0 });
+    // The upgrade step for a study of three seeds.
+    expect(await call("tune tuning.yaml --trials 4 --jobs 1 --json new.json")).toMatchObject({ status: 0 });
     const { rated, ...then } = studyFrom2(json(`store/${STUDY}/tuning.json`));
     // A build that makes other runs of the same seeds may have nothing to say in these fields.
     const kept = rated.map(
