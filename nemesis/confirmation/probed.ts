@@ -47,7 +47,7 @@ export function stalledAmong(
   return [...groupBy(own, ({ node, kind }) => `${node} ${kind}`).values()].find(hasStalled)?.[0].node;
 }
 
-/** When another fault can first explain a stall. One that takes nodes out does so only by its heal, if the node has served under it. */
+/** When another fault can first explain a stall. A fault that takes nodes out does so only by its heal, if the node has served under it. */
 function explainedFrom(servedAt: Nanos, others: readonly FaultSpan[]): Nanos {
   const times = others
     .filter(({ until }) => until >= servedAt)

@@ -18,14 +18,14 @@ import { type NightContest, type RunCells, Tonight } from "./tonight.ts";
 
 export interface FurtherRuns {
   readonly runCells: RunCells;
-  /** That of the night, in seconds. */
+  /** The budget of the night, in seconds. */
   readonly budget?: number | undefined;
 }
 
 export interface MeasuredNight extends CheckedLimits {
   /** The measuring runs of tonight's code. */
   readonly measuring: readonly Trial[];
-  /** Those that have shown a new violation. They are recorded, and count as trials of the night. */
+  /** The measuring runs that have shown a new violation. They are recorded, and count as trials of the night. */
   readonly failures: readonly Trial[];
 }
 

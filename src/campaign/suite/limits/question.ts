@@ -3,7 +3,7 @@ import type { Arm, Question } from "../../../decide/question.ts";
 
 /** One test on the earlier code, `a`, and on the code that is checked, `b`. */
 interface Sides<Side extends Arm> extends Readonly<Record<"a" | "b", Side>> {
-  /** That of the test's plan, in seconds. */
+  /** The interval in the test's plan, in seconds. */
   readonly probeInterval: number | undefined;
 }
 

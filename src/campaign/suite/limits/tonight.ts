@@ -32,7 +32,7 @@ export class Tonight implements Players<NightContest> {
   readonly failures: Trial[] = [];
   /** How many measuring runs have ended, on either side. */
   runs = 0;
-  /** Those of tonight's code, by their keys. */
+  /** The measuring runs of tonight's code, by their keys. */
   readonly #trials = new Map<string, Trial>();
   readonly #night: SuiteDirectory;
   readonly #own: ReadonlyMap<string, readonly Trial[]>;
