@@ -31,6 +31,18 @@ it("the longest gap exceeds an outage by at most an interval, however the probes
     { seed: 1 },
   ));
 
+it.each([
+  ["its start", 2.01, true],
+  ["its middle", 3, false],
+  ["its end", 4.9, true],
+])("late probes at %s blur an outage only if they could have moved an end", (_, from, isBlurred) => {
+  const probes = probesOf(10, ({ at }) => (at > 2 && at < 5 ? DOWN : {})).map((probe) =>
+    probe.due >= from && probe.due < from + 0.3 ? { ...probe, sent: from + 0.3, end: from + 0.302 } : probe,
+  );
+  const gap = longestOf(gapsIn(probes));
+  expect([gap.stalled > 0, gap.isBlurred]).toEqual([true, isBlurred]);
+});
+
 it("a dead node is no outage while another node serves", () => {
   const probes = probesOf(10, ({ at, node }) => (at > 2 && node !== "n3" ? DOWN : {}));
   expect(lengthOf(longestOf(gapsIn(probes)))).toBeCloseTo(0.1);

@@ -20,6 +20,8 @@ export interface Wait extends Period {
   readonly isUnfinished: boolean;
   /** For how much of it Faultline itself was more than an interval late with a probe. */
   readonly stalled: Nanos;
+  /** Whether that happened within an interval of either end, so that the end may lie elsewhere. */
+  readonly isBlurred: boolean;
 }
 
 export interface Recovery extends Wait {
@@ -33,7 +35,7 @@ export interface Recovery extends Wait {
 
 /** In the order of their ends. The last gap of a kind is unfinished if a probe was due after the last success. */
 export function gapsIn(probes: Probes): Wait[] {
-  const stalls = stallsIn(probes);
+  const latenessOf = latenessIn(probes);
   const gaps = [...groupBy(probes, ({ kind }) => kind)].flatMap(([kind, own]) => {
     const successes = own.flatMap(({ ok, end }) => (ok ? nanosOf(end) : [])).sort((a, b) => a - b);
     const lastDue = nanosOf((own.at(-1) as ProbeRecord).due);
@@ -41,7 +43,7 @@ export function gapsIn(probes: Probes): Wait[] {
       const isUnfinished = i === successes.length - 1;
       const gap = { from, until: successes[i + 1] ?? lastDue };
       if (isUnfinished && lastDue <= from) return [];
-      return [{ ...gap, kind, isUnfinished, stalled: lengthOf(overlapWith(stalls, gap)) }];
+      return [{ ...gap, kind, isUnfinished, ...latenessOf(gap) }];
     });
   });
   return gaps.sort((a, b) => a.until - b.until);
@@ -52,13 +54,13 @@ export function gapsIn(probes: Probes): Wait[] {
  * is the time between the first probe and the last that had to wait as long, so latency and handshakes do not count.
  */
 export function firstWaitsIn(probes: Probes): Wait[] {
-  const [stalls, interval] = [stallsIn(probes), intervalOf(probes) / SECOND];
+  const [latenessOf, interval] = [latenessIn(probes), intervalOf(probes) / SECOND];
   return [...groupBy(probes, ({ kind }) => kind)].flatMap(([kind, own]) => {
     const served = own.reduce((first, { ok, end }) => (ok ? Math.min(first, end) : first), Infinity);
     const last = own.findLast(({ ok, due, end }) => ok && due <= served && end <= served + interval);
     if (last === undefined) return [];
     const wait = { from: nanosOf(own[0].due), until: nanosOf(last.due) };
-    return { ...wait, kind, isUnfinished: false, stalled: lengthOf(overlapWith(stalls, wait)) };
+    return { ...wait, kind, isUnfinished: false, ...latenessOf(wait) };
   });
 }
 
@@ -106,7 +108,7 @@ export function recoveriesIn(probes: Probes, faults: readonly FaultSpan[]): Reco
   const firstDueAt = (time: Nanos): number =>
     partitionPoint(probes.length, (i) => nanosOf((probes[i] as ProbeRecord).due) < time);
   const healthy = groupBy(probes.slice(0, firstDueAt(faults[0]?.from ?? 0)), ({ kind }) => kind);
-  const stalls = stallsIn(probes);
+  const latenessOf = latenessIn(probes);
   return faults.flatMap((fault, i) => {
     const from = fault.until;
     // Of several faults that were healed at one moment, only the last counts.
@@ -124,8 +126,7 @@ export function recoveriesIn(probes: Probes, faults: readonly FaultSpan[]): Reco
     const lastDue = nanosOf((window.at(-1) as ProbeRecord).due);
     const period = { from, until: isUnfinished ? lastDue : last.until };
     const isInterrupted = isUnfinished && next < Infinity;
-    const stalled = lengthOf(overlapWith(stalls, period));
-    return { ...last, ...period, isUnfinished, isInterrupted, stalled, fault };
+    return { ...last, ...period, isUnfinished, isInterrupted, ...latenessOf(period), fault };
   });
 }
 
@@ -160,11 +161,18 @@ function intervalOf([first, ...later]: Probes): Nanos {
   return first && second ? nanosOf(second.due - first.due) : Infinity;
 }
 
-/** The times in which a probe was due, and was not sent for more than an interval. */
-function stallsIn(probes: Probes): Period[] {
+/** A stall is a time in which a probe was due, and was not sent for more than an interval. */
+function latenessIn(probes: Probes): (wait: Period) => Pick<Wait, "stalled" | "isBlurred"> {
   const interval = intervalOf(probes);
   const late = probes.filter(({ due, sent }) => nanosOf(sent - due) > interval);
-  return union(late.map(({ due, sent }) => ({ from: nanosOf(due), until: nanosOf(sent) })));
+  const stalls = union(late.map(({ due, sent }) => ({ from: nanosOf(due), until: nanosOf(sent) })));
+  return (wait) => {
+    const own = overlapWith(stalls, wait);
+    return {
+      stalled: lengthOf(own),
+      isBlurred: own.some(({ from, until }) => from < wait.from + interval || until > wait.until - interval),
+    };
+  };
 }
 
 export function nanosOf(seconds: number): Nanos {

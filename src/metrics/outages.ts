@@ -33,7 +33,7 @@ function sampleOf(
   const unprobed = whyUnprobed(run.history.columns.probes, faults);
   if (unprobed !== undefined) return { missing: unprobed };
   if (waits.length === 0) return undefined;
-  if (waits.some(({ stalled }) => stalled > 0)) return { missing: LATE };
+  if (waits.some(({ isBlurred }) => isBlurred)) return { missing: LATE };
   const value = combine(waits.map(secondsOf)) as number;
   return { value, ...(waits.some(({ isUnfinished }) => isUnfinished) && { isUnfinished: true }) };
 }
