@@ -76,7 +76,7 @@ beforeAll(async () => {
   const cells = red.cells.map((cell) =>
     cell.impossible ? cell : ({ ...cell, state: "valid", valid: 1, invalid: 0, unknown: 0 } as const),
   );
-  green = { ...red, state: "valid", cells, tracked: [], findings: [] };
+  green = { ...red, state: "valid", cells, tracked: [], findings: [], declarations: [], unsaved: undefined };
   mkdirSync(join(home, "earlier"));
   await writePage(GREEN_PAGE, green, 0);
   browser = await launchBrowser();

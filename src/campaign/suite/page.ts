@@ -59,7 +59,12 @@ export async function pageOfNight(
   earlier: readonly Kept<SuiteSummary>[] = [],
   pictures?: ReadonlyMap<string, Html>,
 ): Promise<Summary> {
-  const summary = summaryOfSuite(suite, resume, pictures);
+  // The caveats above the list already have the remedies of these tests.
+  const explained = explainedIn(suite).map(({ id }) => id);
+  const declarations = suite.declarations?.filter(
+    ({ kind, name }) => kind !== "test" || !explained.includes(name),
+  );
+  const summary = summaryOfSuite({ ...suite, declarations: declarations ?? [] }, resume, pictures);
   const { name, started, state, commit, elapsed, broken, trend, scope } = suite;
   const { headline, findings = [], sections = [] } = summary;
   const nights = lastNights(suite, earlier);
@@ -116,9 +121,13 @@ export async function pageOfNight(
   };
 }
 
+function explainedIn({ cells }: SuiteSummary): CellSummary[] {
+  return cells.filter(isInconclusive).slice(0, MOST_EXPLAINED);
+}
+
 /** The omissions without those that only repeat why a test is inconclusive. */
-function unstatedIn({ cells, scope }: SuiteSummary): Omissions {
-  const explained = cells.filter(isInconclusive).slice(0, MOST_EXPLAINED);
+function unstatedIn(suite: SuiteSummary): Omissions {
+  const [{ cells, scope }, explained] = [suite, explainedIn(suite)];
   const isOf = ({ id }: CellSummary, what: string): boolean =>
     cells.length === 1 || what.endsWith(` in ${nameOfTest(id)}`);
   const isNew = ({ what, why, detail = why }: Omission): boolean =>
