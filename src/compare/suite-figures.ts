@@ -1,4 +1,5 @@
 /** Compares the figures of two suites. Each metric of each test is one question. */
+import { isDeepStrictEqual } from "node:util";
 import { counted } from "../../reports/html/format.ts";
 import { questionOf } from "../campaign/suite/limits/question.ts";
 import { observedIn } from "../decide/estimate.ts";
@@ -57,8 +58,10 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
   const { sides = LETTERS } = rules;
   const questions = questionsOf(a, b, rules);
   const hasTests = new Set(questions.map(({ arm }) => arm.test)).size > 1;
-  // A comparison that has too few seeds for every answer has shown nothing.
-  const isThin = questions.every((question) => answer(question).seeds < FEWEST_SEEDS);
+  // Too few seeds for every answer show nothing, unless no figure has changed at all.
+  const isThin =
+    questions.every((question) => answer(question).seeds < FEWEST_SEEDS) &&
+    !questions.every(({ arm, against }) => isDeepStrictEqual(arm.runs, against.runs));
   return questions.map((question): Assessment => {
     const { metric, arm, against, isStated, isReal, usual } = question;
     // As in a night, the limits of the simulated tests share their chance of a wrong answer, and so do those of the real tests.
