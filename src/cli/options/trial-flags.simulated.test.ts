@@ -107,7 +107,8 @@ describe("--seed, --trials, --set, --place, --page and --open", () => {
     ["run", [7]],
     ["sweep --jobs 1 --trials 3", [7, 8, 9]],
     ["hunt harmless --aimed --jobs 1 --trials 3", [7, 8, 9]],
-    ["suite suite.yaml --jobs 1 --trials 3", [7, 8, 9]],
+    // The measuring run has the same seed every night, so that its trend shows only changes of the code.
+    ["suite suite.yaml --jobs 1 --trials 3", [7, 8, 9, 0]],
     ["tune study.yaml --jobs 1 --trials 3", [7, 8, 9]],
     ["zoo twice --jobs 1 --control 0 --shrink-budget 0 --trials 2", [7, 100_007]],
   ])("%s", async (line, seeds) => {
