@@ -48,6 +48,8 @@ const CHANGED: readonly RegExp[] = [
   /^suite\.json\/suite\/compareSince$/,
   // The figures are stored run by run, which the test below checks.
   /^readings\.json\//,
+  // These become remarks, unless they say nothing.
+  /^tuning\.json\/.*\/(misdirected|interruptions)$/,
   // Only the former statistics of studies used these. A configuration's `reason` still has the interval of its ratio.
   /^tuning\.json\/.*\/(pareto|missedShare|comparison\/(?!verdict).*)$/,
 ];

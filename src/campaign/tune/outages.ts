@@ -15,8 +15,6 @@ const Subject = z.object({
   entry: z.number().exactOptional(),
   /** Set if an outage had not ended. */
   isLowerBound: z.boolean().exactOptional(),
-  /** Only in the studies of earlier releases: set if the outage is listed under another fault. */
-  isShared: z.boolean().exactOptional(),
 });
 
 /** One injection of a fault in one run. A harmless fault has the short gap of a healthy cluster. */
@@ -26,11 +24,7 @@ export type InjectionOutage = z.infer<typeof InjectionOutage>;
 /** One entry of the schedule, or one kind of random fault, in all runs of a configuration. */
 export const FaultOutages = Subject.extend({
   injections: z.number(),
-  /** How many of them have a figure. Earlier releases gave none to a harmless injection. */
-  interruptions: z.number(),
-  /** Only in the studies of earlier releases: the injections whose outage no request showed. */
-  unobserved: z.number().exactOptional(),
-  /** The median and the maximum of those figures, in seconds. */
+  /** The median and the maximum of their outages, in seconds. */
   typical: z.number(),
   longest: z.number(),
   /** Set if the outages that may have lasted longer can raise the median. */
@@ -72,7 +66,6 @@ export function outagesByFault(all: readonly InjectionOutage[]): FaultOutages[] 
         fault,
         ...(entry !== undefined && { entry }),
         injections: same.length,
-        interruptions: lengths.length,
         typical: median(lengths),
         ...(median(utmost) > median(lengths) && { isTypicalLowerBound: true }),
         longest: lengths.reduce((most, each) => Math.max(most, each), 0),

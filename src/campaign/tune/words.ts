@@ -17,8 +17,6 @@ export const Figures = z
     figures: z.record(z.string(), Interval).readonly(),
     /** The metrics whose true value is at least their figure, and may be far more. */
     lowerBounds: z.array(z.string()).readonly().exactOptional(),
-    /** Only in the studies of earlier releases: for some of those metrics, the most that the figure can truly be. */
-    upperBounds: z.record(z.string(), z.number()).readonly().exactOptional(),
     /** The limited metrics whose figure covers only the time of the scheduled faults, since it was worse then. */
     duringFaults: z.array(z.string()).readonly().exactOptional(),
   })
@@ -105,10 +103,7 @@ type Sampled = Figures & { readonly readings?: readonly Pick<Reading, "figures">
 export function measure(metric: string, known: Sampled): string {
   const value = known.figures[metric]?.value;
   const when = known.duringFaults?.includes(metric) ? " during the faults" : "";
-  const most = known.upperBounds?.[metric];
-  if (most !== undefined && figure(most) !== figure(value ?? 0))
-    return `${figure(value ?? 0)} to ${inUnit(metric, most)}${when}`;
-  if (most === undefined && known.lowerBounds?.includes(metric)) return `${lowerBound(metric, value)}${when}`;
+  if (known.lowerBounds?.includes(metric)) return `${lowerBound(metric, value)}${when}`;
   return (when ? undefined : countOf(metric, known)) ?? `${inUnit(metric, value)}${when}`;
 }
 

@@ -6,7 +6,7 @@ import { outagesOf } from "../../../core/timeline/node-outages.ts";
 import { nightFrom1, trialFrom1 } from "./nights.ts";
 import { trackedFrom1 } from "./outcomes.ts";
 import { currentEvent, currentTrace } from "./runs.ts";
-import { studyFrom1 } from "./studies.ts";
+import { studyFrom1, studyFrom2 } from "./studies.ts";
 
 it.each([
   ["mine", { wholeNodes: true, cut: ["n1>n2"] }, { effect: "cut" }],
@@ -84,4 +84,26 @@ it("a study says by its own ratings which configurations keep its limits", () =>
   expect(keep(stored)).toEqual([true, false, undefined, undefined]);
   // This release has stored `keepsLimits` wherever its runs had decided that.
   expect(keep({ ...stored, times: [] })).toEqual(Array(4).fill(undefined));
+});
+
+it("a study keeps as remarks the figures that it has no field for", () => {
+  const outages = [
+    { fault: "pause", injections: 4, interruptions: 1, unobserved: 2, typical: 1, longest: 1 },
+  ];
+  const own = {
+    setting: "ticks=5",
+    network: "lan",
+    upperBounds: { outage: 5.6812 },
+    load: { misdirected: 0.25 },
+    outages,
+  };
+  const { rated, remarks } = studyFrom2({ study: { goal: "outage" }, rated: [own] });
+  expect(remarks).toEqual([
+    "With ticks=5 on lan, outage was at most 5.68.",
+    "With ticks=5 on lan, 25% of the requests went to a node that was down.",
+    "With ticks=5 on lan, pause showed an outage in 1 of 4 cases, and gave no data in 2.",
+  ]);
+  expect(rated[0].outages).toEqual([
+    { fault: "pause", injections: 4, typical: 1, longest: 1, isLowerBound: true, isTypicalLowerBound: true },
+  ]);
 });

@@ -23,22 +23,58 @@ export function studyFrom1(stored: Fields): Fields {
   });
 }
 
-/** The figures of a run get the name that they have everywhere, and what only the former statistics used is dropped. */
+/**
+ * The figures of a run get the name that they have everywhere. A figure that a study no longer has becomes a remark, and
+ * what only the former statistics used is dropped.
+ */
 export function studyFrom2(stored: Fields): Fields {
   const { goal, limits = {} } = stored.study ?? {};
-  const rated = ({ pareto: _, missedShare: __, ...each }: Fields): Fields => ({
+  const load = ({ misdirected: _, ...each }: Fields): Fields => each;
+  const rated = ({ pareto: _, missedShare: _1, upperBounds: _2, ...each }: Fields): Fields => ({
     ...within(each, {
-      readings: (reading) => renamed(reading, "samples", "figures"),
+      readings: (reading) =>
+        within(renamed(reading, "samples", "figures"), { load, outages: ({ isShared: _, ...own }) => own }),
       comparison: ({ verdict }) => ({ verdict }),
+      load,
+      outages: outagesFrom2,
     }),
     ...(each.keepsLimits === undefined && openLimitsIn(each.figures ?? {}, limits)),
   });
   // The comparisons with a baseline were stored only as the words of the answer.
   const hadBaseline = goal === undefined && Object.keys(limits).length === 0 && stored.rated?.length > 1;
+  const remarks = [
+    ...(hadBaseline ? [`The stored answer is: ${stored.answer}`] : []),
+    ...(stored.rated ?? []).flatMap((each: Fields) =>
+      remarksOn(each, `With ${each.setting} on ${each.network}`),
+    ),
+    ...(stored.confirmation?.rated ?? []).flatMap((each: Fields) =>
+      remarksOn(each, `With ${each.setting} on real nodes`),
+    ),
+  ];
   return {
     ...within(stored, { rated, confirmation: (confirmation) => within(confirmation, { rated }) }),
-    ...(hadBaseline && { remarks: [...(stored.remarks ?? []), `The stored answer is: ${stored.answer}`] }),
+    ...(remarks.length > 0 && { remarks: [...(stored.remarks ?? []), ...remarks] }),
   };
+}
+
+/** An outage that no request showed, or that was listed under another fault, may have had any length. */
+function outagesFrom2({ interruptions: _, unobserved, isShared, ...each }: Fields): Fields {
+  return { ...each, ...((unobserved > 0 || isShared) && { isLowerBound: true, isTypicalLowerBound: true }) };
+}
+
+function remarksOn({ upperBounds = {}, load, outages = [] }: Fields, opening: string): string[] {
+  const rounded = (value: number): number => Number(value.toPrecision(3));
+  return [
+    ...Object.keys(upperBounds).map((metric) => `${metric} was at most ${rounded(upperBounds[metric])}`),
+    ...(load?.misdirected > 0
+      ? [`${rounded(100 * load.misdirected)}% of the requests went to a node that was down`]
+      : []),
+    ...outages.flatMap(({ fault, injections, interruptions, unobserved }: Fields) =>
+      interruptions < injections
+        ? `${fault} showed an outage in ${interruptions} of ${injections} cases${unobserved > 0 ? `, and gave no data in ${unobserved}` : ""}`
+        : [],
+    ),
+  ].map((clause) => `${opening}, ${clause}.`);
 }
 
 /** A limit was open if it lay within the figure's interval. A figure of 0 was rated "none seen" instead. JSON has null for no end. */
@@ -60,7 +96,7 @@ function mapValues(all: Fields, change: (value: Fields) => Fields): Fields {
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [name, change(value)]));
 }
 
-/** A run's value could be a range. Its lower end stays, and the configuration's `upperBounds` keep the other end. */
+/** A run's value could be a range. Its lower end stays, and a remark has the other end. */
 function sampleFrom1({ value, exposure, isLowerBound }: Fields): Fields {
   return { value, ...(exposure !== undefined && { exposure }), ...(isLowerBound && { isUnfinished: true }) };
 }

@@ -301,7 +301,6 @@ it("does not call configurations equivalent if one of them fails many more reque
     requests: 9,
     isOpenLoop: true,
     rejected: 0,
-    misdirected: 0,
     waited: 0,
     heldBack: 0,
   };
@@ -327,7 +326,7 @@ it("advises one budget if the time ran out", () => {
 });
 
 it("does not call the load unsteady because a configuration never started its load", () => {
-  const load = { rate: 1, clients: 1, timeout: 1, lost: 0, rejected: 0, misdirected: 0, waited: 0 };
+  const load = { rate: 1, clients: 1, timeout: 1, lost: 0, rejected: 0, waited: 0 };
   const having = (requests) =>
     printed({ goal, vary, metrics: ["latency"] }, [1, 2, 3], ({ timeout }) => ({
       load: { ...load, heldBack: 0, isOpenLoop: timeout !== 2, requests: timeout === 2 ? requests : 9 },
@@ -373,7 +372,7 @@ describe("figures that may mislead", () => {
     [[100, 102], false],
   ])("says that the clients may be the limit if four times the clients get %j: %s", (values, isSaid) => {
     const fields = { metrics: ["throughput"], base: { rate: 0 }, vary: { concurrency: [2, 8] } };
-    const shares = { lost: 0, rejected: 0, misdirected: 0, waited: 0, heldBack: 0 };
+    const shares = { lost: 0, rejected: 0, waited: 0, heldBack: 0 };
     const text = printed(fields, values, ({ concurrency }) => ({
       load: { ...shares, rate: 0, clients: concurrency, timeout: 1, requests: 9, isOpenLoop: false },
     }));

@@ -76,14 +76,9 @@ function typicalOf({ typical, isTypicalLowerBound }: FaultOutages): string {
 
 function cellOf(outages: FaultOutages | undefined): Text {
   if (outages === undefined) return span("muted", "not injected");
-  const { typical, longest, isLowerBound, isShared, injections, interruptions, unobserved = 0 } = outages;
-  if (unobserved === injections) return span("muted", "no data");
-  const gap = unobserved > 0 ? `, no data in ${unobserved} of ${injections}` : "";
-  if (interruptions === 0)
-    return { text: `${isShared ? "only with a later fault" : "none"}${gap}`, value: 0 };
-  const share = interruptions < injections ? ` in ${interruptions} of ${injections}` : "";
+  const { typical, longest, isLowerBound } = outages;
   return {
-    text: `${typicalOf(outages)} (${isLowerBound ? "over " : ""}${figure(longest)} s)${share}${gap}`,
+    text: `${typicalOf(outages)} (${isLowerBound ? "over " : ""}${figure(longest)} s)`,
     value: typical,
   };
 }
@@ -92,11 +87,10 @@ function cellOf(outages: FaultOutages | undefined): Text {
 export function worstOutage(study: Study, own: Rated | undefined): string[] {
   const [worst] = own?.outages?.toSorted((a, b) => b.longest - a.longest) ?? [];
   if (own === undefined || !worst?.longest || !asksForOutages(study)) return [];
-  const { fault, entry, longest, isLowerBound, injections, interruptions } = worst;
-  const share = interruptions < injections ? ` in ${interruptions} of ${injections} cases` : "";
+  const { fault, entry, longest, isLowerBound } = worst;
   const target = scheduledIn(own, entry)?.target;
   const cause = `${entry === undefined ? "a" : "the"} ${nounOfFault(fault)}${ofTargets(target ? [target] : [])}`;
   return [
-    `With ${mentionOf(study, own)}, the outage after ${cause} has a median of ${typicalOf(worst)} (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s)${share}.`,
+    `With ${mentionOf(study, own)}, the outage after ${cause} has a median of ${typicalOf(worst)} (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s).`,
   ];
 }

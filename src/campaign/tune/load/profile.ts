@@ -29,8 +29,6 @@ export const LoadFigures = z.object({
   /** The shares of the requests that failed or timed out, that were rejected, and that waited for a client. */
   lost: share,
   rejected: share,
-  /** Only in the studies of earlier releases: the share that went to a node that was down. */
-  misdirected: share.optional(),
   waited: share,
   /** The share of the requests that the tester sent late although a client was free, and their mean delay. Missing if it was not measured. */
   late: share.optional(),
