@@ -52,7 +52,8 @@ export const clientScenarios: readonly NamedScenario[] = [
     target: "all",
     faultInterval: 20,
     duration: 40,
-    availability: { recovery: 10 },
+    // Even with the fix, the last node needs 3 to 10 s for its backlog. With the bug it never recovers.
+    availability: { recovery: 20 },
     // Frequent probes would take much of this slow store's capacity.
     probeInterval: 1,
     seed: 4,
