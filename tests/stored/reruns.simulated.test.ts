@@ -133,21 +133,23 @@ it("the large values and the limits of 0.8.0 give the same plan, and both faults
 });
 
 it.each([
-  ["0.1.0", "study.yaml", "tuning.json", "tickMs=50"],
-  ["0.3.0/tuned", "study.yaml", `store/${TUNING}/tuning.json`, "tickMs=50"],
+  ["0.1.0", "study.yaml", "tuning.json", "tickMs=50", 0],
+  ["0.3.0/tuned", "study.yaml", `store/${TUNING}/tuning.json`, "tickMs=50", 0],
+  // Its answer rests on a latency, which is measured in another way today.
   [
     "0.4.0/projects/cluster",
     "tuning.yaml",
     "store/tunings/timeouts/2026-12-30-104150/tuning.json",
-    "electionTicks=10",
+    "electionTicks=10, 10ms, the p99 latency differs, but A and B measured it in different ways",
+    2,
   ],
 ])(
   "the study of %s runs, and its old tuning is compared with the new one",
-  async (folder, study, tuning, word) => {
+  async (folder, study, tuning, word, status) => {
     const { call } = open(folder);
     expect(await call(`tune ${study} --jobs 1 --json today.json`)).toMatchObject({ status: 0 });
     expect(await call(`compare ${tuning} today.json`)).toMatchObject({
-      status: 0,
+      status,
       stdout: expect.stringContaining(word),
     });
   },
