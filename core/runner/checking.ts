@@ -27,6 +27,7 @@ import { sumOf } from "../statistics.ts";
 import { steadyRequests } from "../timeline/load-requests.ts";
 import { longestOutageIn } from "../timeline/longest-outage.ts";
 import { withoutLostEndpoints } from "./attached/lost-endpoints.ts";
+import { withoutOutsideWrites } from "./excuses.ts";
 import { countedFaults, unseenIn } from "./faults/counted.ts";
 import { withHinderedTransfers } from "./faults/hindered.ts";
 import { lateHeals } from "./faults/late-heals.ts";
@@ -60,12 +61,12 @@ const ONLY_READS: Verdict = {
 };
 
 /** Closes the recording. `stuck` says why the run was cut off, and `stray` are assertions that failed outside of it. */
-export function checkedRun(
+export async function checkedRun(
   run: OngoingRun,
   stages: RunStage,
   stuck: string | undefined,
   stray: readonly Verdict[],
-): Run {
+): Promise<Run> {
   const { test, booted, recording, store } = run;
   const { plan, workload } = test;
   const { events } = recording;
@@ -80,7 +81,7 @@ export function checkedRun(
     run.cut ? afterCut(each, run) : each,
   );
   const all = run.early.addedTo(checkAll(checkers, history, new Budget(plan.budget)));
-  const checked = withinScript(all, plan, workload.checkers);
+  const checked = await withoutOutsideWrites(withinScript(all, plan, workload.checkers), run);
   const reached = withoutLostEndpoints(checked, history, observed.trace);
   const found = [
     ...withoutExited(withoutStarved(reached, history, observed.trace), {

@@ -5,7 +5,8 @@ import type { Observed } from "../place.ts";
 import { hindranceOf, withHindrance } from "../result/hindered.ts";
 import { withoutLostEndpoints } from "./attached/lost-endpoints.ts";
 import { withLostHost } from "./lost-host.ts";
-import { withoutExited, withoutStarved } from "./starvation.ts";
+import type { OngoingRun } from "./ongoing-run.ts";
+import { without, withoutExited, withoutStarved } from "./starvation.ts";
 
 export type Circumstances = Pick<Observed, "trace" | "nodeEnds" | "hindrance" | "handicap">;
 
@@ -20,4 +21,23 @@ export function withoutExcused(
   const timely = withoutExited(withoutStarved(reached, history, trace), { trace, result: circumstances });
   const hindrance = hindranceOf(circumstances, timely, history);
   return withLostHost(withHindrance(timely, hindrance, circumstances.handicap, history), trace);
+}
+
+/** The workload's checkers know only the writes of the history, so they cannot judge a store to which others have written. */
+export async function withoutOutsideWrites(
+  verdicts: readonly Verdict[],
+  { test, booted }: OngoingRun,
+): Promise<readonly Verdict[]> {
+  const names = test.workload.checkers.map(({ name }) => name);
+  const doubted = verdicts.filter(
+    ({ checker, validity }) => validity === "invalid" && names.includes(checker),
+  );
+  const reason = doubted.length > 0 ? await test.outsideWrite?.(booted) : undefined;
+  if (reason === undefined) return verdicts;
+  const anomalies = doubted.flatMap((each) => each.anomalies);
+  return without(
+    verdicts,
+    (anomaly) => anomalies.includes(anomaly),
+    () => reason,
+  );
 }

@@ -134,6 +134,12 @@ export interface Test<Api> {
    */
   requireGeneratedCalls?(): void;
   /**
+   * Asks the cluster after a failed check. Resolves to a sentence if a client outside the run has written to it.
+   *
+   * @hidden
+   */
+  outsideWrite?(booted: Stage<Api>): Promise<string | undefined>;
+  /**
    * Set if the run measures outages.
    *
    * @hidden

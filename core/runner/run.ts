@@ -128,7 +128,7 @@ async function bootAndRun<Api>(
     tasks.begin("checking the history");
     sink.cutoff?.onMilestone("checking");
     sink.onChecking?.();
-    finished = checkedRun(ongoing, stages, stuck, stray);
+    finished = await checkedRun(ongoing, stages, stuck, stray);
     failed = finished.result.validity === "invalid";
   } finally {
     tasks.begin("stopping the cluster");

@@ -19,7 +19,7 @@ import type { Checker, Verdict } from "../../core/checker.ts";
 import { isPowerLoss } from "../../core/fault.ts";
 import type { Allowances } from "../../core/history/formats/origin.ts";
 import type { NodeId, Signature } from "../../core/history/op.ts";
-import type { Place } from "../../core/place.ts";
+import type { Place, Stage } from "../../core/place.ts";
 import { isFaultlessRace } from "../../core/plan/case.ts";
 import { survivesPowerLoss } from "../../core/plan/hints.ts";
 import { leastRecoveryOf } from "../../core/plan/patience.ts";
@@ -51,6 +51,7 @@ import { OWN_CLIENT } from "../../workloads/clients.ts";
 import type { ClientObserver } from "../../workloads/connection.ts";
 import { dataCheckers, initialRevisions, withData } from "../../workloads/data/index.ts";
 import type { KvApi } from "../../workloads/etcd/client/api.ts";
+import { OwnWrites } from "../../workloads/etcd/client/outside-writes.ts";
 import { nodeNamesOf } from "../project/node-names.ts";
 import {
   builtins,
@@ -137,7 +138,8 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   const { plan, registry, system, services, workload: factory } = resolved;
   const store = storeOf(system, factory, plan);
   const declarations = new Declarations(resolved);
-  const place = placeOf({ ...resolved, system: declarations.system }, store, declarations.clients);
+  const own = mayMeetOutsiders(resolved) ? new OwnWrites() : undefined;
+  const place = placeOf({ ...resolved, system: declarations.system }, store, declarations.clients, own);
   // Mistakes in the plan are reported before what the machine lacks.
   const known = faultsFor(system, registry);
   const asked = plan.faults.map((name) => lookUp("fault", name, known));
@@ -203,6 +205,13 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     requireGeneratedCalls(): void {
       if (workload.isGenerated) notTried.push(...requireCalls(plan, workload).map(ignoredField));
     },
+    ...(own && {
+      outsideWrite: ({ cluster, runtime }: Stage<unknown>) =>
+        own.outsideWrite(
+          cluster.nodes.map((node) => cluster.api(node) as KvApi),
+          runtime,
+        ),
+    }),
     servesByMajority: system.services === undefined && system.quorum === "majority",
     store,
     reportDeclarations: (found: readonly Verdict[]) => declarations.report(found),
@@ -211,6 +220,12 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   const testFor = (other: Plan): Promise<Test<unknown>> => freshTest(resolveNames(other, project));
   const whole = withEndState(withData(test, factory), services, project, testFor);
   return withSerialRuns(whole, project, testFor);
+}
+
+/** Whether others can reach the store, while all writes of the run go through the workload's client of etcd's API. */
+function mayMeetOutsiders({ plan, system, backend, workload }: Resolved): boolean {
+  const isPlain = system.services === undefined && builtins.workloads.includes(workload);
+  return isPlain && clientOf(workload) === "etcd" && !backend.deterministic && plan.place !== "attached";
 }
 
 /** A plan with what its names stand for. It is made once, after the gate, and passed on. */
@@ -281,6 +296,7 @@ export function placeOf(
   { system, backend, workload: factory, plan }: Resolved,
   store = storeOf(system, factory, plan),
   observer?: ClientObserver,
+  own?: OwnWrites,
 ): Place<unknown> {
   const connect = connectorOf(system, factory, observer);
   if (connect === undefined)
@@ -297,7 +313,7 @@ export function placeOf(
       ready: store ? allowingFollowers(read, store.boot, plan) : read,
     };
   }
-  return backend.place(served, connect);
+  return backend.place(served, own ? (context) => own.noting(connect(context) as KvApi) : connect);
 }
 
 function withEntry(system: SystemDefinition, { service }: WorkloadFactory<unknown>): SystemDefinition {

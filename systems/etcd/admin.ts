@@ -3,15 +3,13 @@
 import type { AdminOperations, NodeState, QuotaOperations } from "../../cluster/services/program.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { ApiError } from "../../workloads/etcd/client/api.ts";
+import { TENANT_KEY } from "../../workloads/etcd/client/outside-writes.ts";
 import type { EtcdClient } from "./client/client.ts";
 import { isAlarm } from "./errors.ts";
 import { listKeys } from "./keys.ts";
 import { connect, peerUrl } from "./members.ts";
 import type { EtcdOptions } from "./options.ts";
 import { ClusterService, MaintenanceService } from "./protocol/generated/rpc.ts";
-
-/** What another tenant writes and deletes again, to advance the revision. */
-const TENANT_KEY = "faultline-tenant";
 
 /** An operation with a connection of its own. */
 export function connected<Arguments extends readonly unknown[], T>(
