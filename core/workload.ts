@@ -315,8 +315,11 @@ export interface WorkloadFactory<Api> extends ShrinkHints {
    * a name, a system gets the first whose client it has.
    */
   readonly client?: string;
-  /** Makes the `api` for `open` and `setup`, for a workload that does not use the system's `clients`. */
-  connect?(context: ClientContext): unknown;
+  /**
+   * Makes the `api` for `open` and `setup`, for a workload that needs none of the system's `clients`. If the system has
+   * etcd's API, `openEtcd` opens a client of that API.
+   */
+  connect?(context: ClientContext, openEtcd?: (context: ClientContext) => unknown): unknown;
   /** In a system of services, the one that its clients connect to; by default the system's `entry`. */
   readonly service?: string | undefined;
   /**

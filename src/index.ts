@@ -282,10 +282,24 @@ export type {
   WorkloadDefinition,
   WriteDefinition,
 } from "../workloads/defined/definition.ts";
+export {
+  type Kv,
+  type KvComparison,
+  type KvCondition,
+  type KvEntry,
+  KvError,
+  type KvEvent,
+  type KvKeys,
+  type KvReadOptions,
+  type KvStep,
+  type KvTransaction,
+  type KvTransactionResult,
+  type KvWatch,
+} from "../workloads/defined/kv/protocol.ts";
 export { durableRegisters } from "../workloads/durable-registers.ts";
 export type { Effect } from "../workloads/effects/record.ts";
 export type { KvApi } from "../workloads/etcd/client/api.ts";
-export { attemptRead, attemptWrite, ok } from "../workloads/etcd/client/outcome.ts";
+export { attemptRead, attemptWrite, fail, info, ok } from "../workloads/etcd/client/outcome.ts";
 export { httpClient } from "../workloads/http/client.ts";
 export {
   type GraphqlOptions,

@@ -134,8 +134,12 @@ export function connectorOf(
   workload: WorkloadFactory<unknown>,
   observer?: ClientObserver,
 ): ReturnType<typeof connector> {
+  if (workload.connect !== undefined) {
+    const openEtcd = connector(system.clients, "etcd");
+    return (context) => workload.connect?.(context, openEtcd);
+  }
   const isTaken = replaceableWorkloads.some((each) => each !== workload && each.client === workload.client);
-  return workload.connect ?? connector(system.clients, clientOf(workload), isTaken, observer);
+  return connector(system.clients, clientOf(workload), isTaken, observer);
 }
 
 /** The workloads that a plan of this system can name: its own first, and none that only another system has. */
@@ -152,12 +156,15 @@ function workloadsKnown(
 
 /**
  * The workloads that a system has a client for, one of each name. One that brings its own client could run on any
- * system, so it counts only as the system's default, or if both are the project's.
+ * system, so it counts only as the system's default, or if both are the project's. In a project without systems, it can
+ * only be meant for the built-in stores with etcd's API.
  */
 export function workloadsFor(system: SystemDefinition, registry = builtins): WorkloadFactory<unknown>[] {
+  const isTested = isNative(system)
+    ? registry.systems.every((each) => builtins.systems.includes(each))
+    : !builtins.systems.includes(system);
   const isMeant = (workload: WorkloadFactory<unknown>): boolean =>
-    system.defaults?.workload === workload.name ||
-    !(builtins.systems.includes(system) || builtins.workloads.includes(workload));
+    system.defaults?.workload === workload.name || (isTested && !builtins.workloads.includes(workload));
   const able = workloadsKnown(system, registry).filter((workload) =>
     workload.connect === undefined ? connectorOf(system, workload) : isMeant(workload),
   );
@@ -196,6 +203,13 @@ export function workloadOf(
   const system = systemOf(plan, registry);
   const able = workloadsFor(system, registry);
   const found = variants.find((workload) => connectorOf(system, workload));
+  const hidden = variants.find(
+    (each) => each !== found && each.connect && !builtins.workloads.includes(each),
+  );
+  if (found !== undefined && hidden !== undefined && clientOf(found) === "etcd")
+    throw new UsageError(
+      `workload ${name}: system ${system.name} has a built-in workload of that name; rename yours`,
+    );
   if (found !== undefined) return found;
   throw new UsageError(
     `workload ${name} needs the client ${wanted}, which system ${system.name} lacks; add it to its clients${wanted === "etcd" ? " (with ...etcdClients(), if it speaks etcd's API)" : ""}, or choose among ${able.map((workload) => workload.name).join(", ")}`,

@@ -32,7 +32,9 @@ export function describeFailure(error: unknown): string {
   const inner = error instanceof AggregateError ? error.errors[0] : error.cause;
   const cause = inner instanceof Error && !error.message.includes(inner.message) ? inner.message : "";
   const plain =
-    ["Error", "UsageError", "HttpError"].includes(error.name) || isDefinite(error) || namesDefect(error.name);
+    ["Error", "UsageError", "HttpError", "KvError"].includes(error.name) ||
+    isDefinite(error) ||
+    namesDefect(error.name);
   return [plain ? "" : error.name, error.message, cause].filter((part) => part !== "").join(": ") || "error";
 }
 

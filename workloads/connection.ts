@@ -11,6 +11,7 @@ import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
 import { type ClientContext, SETUP_TIMEOUT, type ServiceContext, withTimeout } from "../core/system.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { ClientError, describeFailure, isDefect } from "./client-errors.ts";
+import { KvError } from "./defined/kv/protocol.ts";
 import { HttpSession, type Sender } from "./http/client.ts";
 import { type Http, HttpError } from "./http/protocol.ts";
 import { TakenFields } from "./http/side-channels.ts";
@@ -233,7 +234,8 @@ class Reconnecting<Client> implements SystemConnection<Client>, Connectable {
 /** The text of an error, from which checkers can tell whether the workload declared it. */
 function recorded(thrown: unknown, writes: boolean): string {
   const error = describeFailure(thrown);
-  const isDeclared = thrown instanceof HttpError ? thrown.declared : isDefinite(thrown);
+  const isDeclared =
+    thrown instanceof HttpError ? thrown.declared : isDefinite(thrown) && !(thrown instanceof KvError);
   return isDeclared && !classify({ type: "fail", error }, !writes).isDeclared ? error + DECLARED : error;
 }
 

@@ -100,7 +100,7 @@ async function send(random: Random, url: string, pieces: readonly Buffer[]): Pro
   socket.destroySoon();
 }
 
-const methods = [...methodSchemas];
+const methods = [...methodSchemas()];
 /** Small, and far too large when it is unpacked. */
 const BOMB = zlib.gzipSync(Buffer.alloc(64 << 20));
 const SETTINGS = Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0);

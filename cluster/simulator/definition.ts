@@ -166,7 +166,7 @@ export interface SimulationHooks
   listKeys?(node: NodeId): string | undefined;
   /** Replaces the simulator's event loop, for guests. It resolves to "stuck" if a node's callback never returned. */
   run?(done: () => boolean, limit: Nanos): Promise<RunVerdict | "stuck">;
-  /** Returns the context that clients and probes of guests get instead of the simulator's. */
+  /** Returns the context that clients and probes get instead of the simulator's. */
   context?(context: ClientContext): ClientContext;
   /** Returns which blocks of the guests' code have run. */
   coverage?(): Coverage;

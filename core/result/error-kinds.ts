@@ -31,6 +31,19 @@ const TIMEOUT =
 const CONNECTION =
   /\b(?:ECONN[A-Z]+|EPIPE|HPE_\w+|no connection|socket hang up|fetch failed|other side closed|Connection (?:terminated|is closed))\b/;
 
+/** The form of `kv`: "kv.put: UNAVAILABLE: etcdserver: no leader". */
+const KV_ERROR = /\bkv\.\w+: ([A-Z_]+): (connection\b)?/;
+/** By gRPC's codes. The other codes are refusals. */
+const KV_KINDS: { readonly [code: string]: ErrorClass["kind"] } = {
+  DEADLINE_EXCEEDED: "timeout",
+  CANCELLED: "connection",
+  UNAVAILABLE: "unavailable",
+  UNKNOWN: "5xx",
+  INTERNAL: "5xx",
+  UNIMPLEMENTED: "5xx",
+  DATA_LOSS: "5xx",
+};
+
 /** A write is `fail` only after a definite error, while a read is after any. */
 export function classify(
   { type, error = "" }: { readonly type: string; readonly error?: string | undefined },
@@ -48,6 +61,8 @@ export function classify(
 
 function kindOf(error: string, status: number | undefined): ErrorClass["kind"] {
   if (status !== undefined) return status < 500 ? "refusal" : status === 503 ? "unavailable" : "5xx";
+  const [, code, ofConnection] = KV_ERROR.exec(error) ?? [];
+  if (code !== undefined) return ofConnection ? "connection" : (KV_KINDS[code] ?? "refusal");
   return TIMEOUT.test(error) ? "timeout" : CONNECTION.test(error) ? "connection" : "other";
 }
 

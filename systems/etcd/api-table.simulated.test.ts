@@ -29,7 +29,7 @@ const NOT_SENT: { readonly [what: string]: string } = {
   "Cluster.MemberAdd": "it changes the quorum, so it is a fault: `membership`",
 };
 
-const methods = [...methodSchemas].filter(([path]) => !path.startsWith("/grpc."));
+const methods = [...methodSchemas()].filter(([path]) => !path.startsWith("/grpc."));
 const requestTypes = new Set(methods.map(([, { input }]) => input));
 
 /** A request within a request has rows of its own. */
@@ -107,7 +107,7 @@ async function sentBy(name: string): Promise<Set<string>> {
   const test = assemble(parsePlan({ workload: name, nodes: 1, faults: [], seed: 1, ...size }));
   const sent = new Set<string>();
   const hear = ({ path, request }: Call): void => {
-    const method = methodSchemas.get(path);
+    const method = methodSchemas().get(path);
     if (method === undefined) throw new Error(`no method ${path}`);
     const rpc = `${method.parent.name}.${method.name}`;
     sent.add(rpc);

@@ -1,5 +1,6 @@
 /** Calls the functions of a definition on one node, in one session. A defect in them ends the run as a usage error. */
 import { mistake } from "../../checkers/properties/property.ts";
+import { isDefinite } from "../../core/client.ts";
 import { assertionMessage } from "../../core/result/assertions/thrown.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -12,6 +13,10 @@ import { assumedRefusalOf, dataOf, graphqlErrors } from "../http/graphql.ts";
 import { HttpError, type HttpResponse } from "../http/protocol.ts";
 import { TakenFields } from "../http/side-channels.ts";
 import type { OperationContext } from "./definition.ts";
+import { KvCalls, type KvRules } from "./kv/calls.ts";
+import { kvOf } from "./kv/client.ts";
+import { KvConnection } from "./kv/connection.ts";
+import { KvError } from "./kv/protocol.ts";
 import type { RunState } from "./run-state.ts";
 import type { Session } from "./sessions.ts";
 
@@ -19,6 +24,8 @@ type Context = OperationContext<unknown, unknown, unknown>;
 
 interface Opened {
   readonly context: Context;
+  /** Begins the calls that one operation makes with `kv`. */
+  kvCalls(rules: KvRules): KvCalls;
   close(): unknown;
 }
 
@@ -82,18 +89,27 @@ export class Caller {
     this.#last = undefined;
   }
 
-  /** An operation that takes a driver or an address may write beside `http`, whose refusal then proves nothing. */
-  async watched(context: Context, run: (context: Context) => unknown): Promise<unknown> {
+  /**
+   * An error proves that the operation had no effect only if nothing else in it may have written: no call of `kv`, and no
+   * driver or address that it has taken.
+   */
+  async watched(context: Context, calls: KvCalls, run: (context: Context) => unknown): Promise<unknown> {
     const { close, end } = Object(context.client) as { close?: unknown; end?: unknown };
     const taken = new TakenFields();
     this.isLoggedOut = false;
     try {
-      return await run(taken.watch(context));
+      return await run(taken.watch({ ...context, kv: kvOf(calls) }));
     } catch (error) {
+      if (!(error instanceof Error && isDefinite(error))) throw error;
+      const isBesideKv =
+        error instanceof KvError && (taken.has("http") || taken.has("client") || taken.mayBypass(error));
+      if (calls.mayHaveWritten || isBesideKv) throw Object.assign(error, { definite: false });
       if (!(error instanceof HttpError)) throw error;
       const hasDriver =
         taken.has("client") && ((close ?? end) !== undefined || this.#takenByConnect.mayBypass(error));
       throw hasDriver || taken.mayBypass(error) ? Object.assign(error, { definite: false }) : error;
+    } finally {
+      calls.end();
     }
   }
 
@@ -149,17 +165,25 @@ export class Caller {
     };
     // Drivers also emit the error of a broken connection, which would end this process without a listener.
     if (typeof methods.on === "function") methods.on("error", () => {});
+    const store = new KvConnection(given);
+    const kvCalls = (rules?: KvRules): KvCalls => new KvCalls(() => store.api(), given.runtime, rules);
     return {
+      kvCalls,
       context: {
         ...given,
+        kv: kvOf(kvCalls()),
         client,
         state,
         session: this.session.value,
         user: 0,
         effects: (name) => readEffects(given, name),
       },
-      close: () =>
-        this.guarded("closing the result of connect", () => (methods.close ?? methods.end)?.call(client)),
+      close: () => {
+        store.close();
+        return this.guarded("closing the result of connect", () =>
+          (methods.close ?? methods.end)?.call(client),
+        );
+      },
     };
   }
 }

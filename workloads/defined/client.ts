@@ -20,6 +20,12 @@ import { Session } from "./sessions.ts";
 /** A login hashes a password, which is slow on purpose. */
 const LOGIN_TIMEOUT: Nanos = 10 * SECOND;
 
+/**
+ * The part of an operation's time after which `kv` gives up. An operation that is still reading then ends with a proof
+ * that it has written nothing, which its own timeout could not give.
+ */
+const KV_SHARE = 0.9;
+
 /** How long an operation may take with both of its attempts, each after a login. */
 export function withLogins(timeout: Nanos): Nanos {
   return 2 * (timeout + Math.max(timeout, LOGIN_TIMEOUT));
@@ -124,10 +130,14 @@ export class DefinedClient implements Client<Signature> {
   #attempt(caller: Caller, operation: Runnable, user: number, input: Json): Promise<Outcome> {
     const { f, writes, run, where, isChecked, namesUser } = operation;
     const args = this.#run.workload.users === 1 || namesUser ? input : withoutUser(input);
+    const { runtime, timeout } = this.#context;
+    const limit = f === FINAL ? FINAL_TIMEOUT : 0;
+    const deadline = runtime.clock.monotonic() + Math.round(KV_SHARE * Math.max(timeout, limit));
+    const rules = { deadline, isRead: !writes && f !== FINAL };
     return caller.connection[writes ? "write" : "read"](
-      ({ context }) =>
+      ({ context, kvCalls }) =>
         caller.guarded(where, async () => {
-          const result = await caller.watched({ ...context, user }, (watched) =>
+          const result = await caller.watched({ ...context, user }, kvCalls(rules), (watched) =>
             run(watched, restored(args, AS_ARGUMENTS)),
           );
           // A check may be about the errors.
@@ -135,7 +145,7 @@ export class DefinedClient implements Client<Signature> {
           // Only a check needs to know a missing result from null.
           return recordable("its result", isChecked ? result : (result ?? null), this.#run.results.meter());
         }),
-      f === FINAL ? FINAL_TIMEOUT : 0,
+      limit,
     );
   }
 

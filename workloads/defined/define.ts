@@ -23,6 +23,7 @@ import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../options.ts";
 import { DefinedClient, withLogins } from "./client.ts";
 import type { DefinedOperations, WorkloadDefinition } from "./definition.ts";
 import { functionsOf } from "./functions.ts";
+import { type ContextWithKv, OPEN_KV } from "./kv/connection.ts";
 import { requireMakers } from "./links.ts";
 import { load, probesOf } from "./load.ts";
 import {
@@ -85,7 +86,7 @@ export function defineWorkload<
     summary: parsed.summary ?? `runs ${names.join(", ")}`,
     client: OWN_CLIENT,
     service: parsed.service,
-    connect: (context) => context,
+    connect: (context, openEtcd): ContextWithKv => ({ ...context, [OPEN_KV]: openEtcd }),
     ...(operations.length > 1 && { swarm: { options: Object.fromEntries(weights) } }),
     simpler({ f, value }) {
       const operation = operations.find((each) => each.f === f);

@@ -8,10 +8,13 @@ import type { HttpContext } from "../connection.ts";
 import type { Effect } from "../effects/record.ts";
 import type { HttpResponse } from "../http/protocol.ts";
 import type { Arguments, Drawn } from "./arguments.ts";
+import type { Kv } from "./kv/protocol.ts";
 
-/** What an operation works with: `http` for its node, the addresses of all `services`, and the result of `connect`. */
+/** What an operation works with: `http` and `kv` for its node, the addresses of all `services`, and the result of `connect`. */
 export interface OperationContext<Client = undefined, State = unknown, Session = unknown>
   extends HttpContext {
+  /** Reads and writes the keys of a system that has etcd's API. */
+  readonly kv: Kv;
   readonly client: Client;
   /** What `setup` returned in this run. */
   readonly state: State;
@@ -107,7 +110,7 @@ export interface OperationBuilders<Client, State = unknown, Session = unknown> {
   ): DefinedOperation<Drawn<A>, Recorded<Result>>;
   /**
    * Defines an operation that may change something. After an error its outcome is unknown, unless the error is a
-   * {@link DefiniteError} or a definite {@link HttpError}.
+   * {@link DefiniteError}, or an {@link HttpError} or {@link KvError} which proves that the operation had no effect.
    */
   write<const A extends Arguments = null, Result = unknown>(
     definition: WriteDefinition<Client, A, Result, State, Session>,

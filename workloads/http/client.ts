@@ -197,9 +197,11 @@ export class HttpSession {
     own: HttpOptions["query"] = {},
   ): URL {
     const { address, network, endpoint } = this.#target;
-    // Outside a simulation of guests, sockets are real.
-    if (network !== undefined && !("startChild" in this.#target))
-      throw new UsageError("http: this system's simulated nodes have no sockets; use request() of faultline");
+    // Outside a simulation of guests, sockets are real, so only a system's own transport reaches its nodes.
+    if (network !== undefined && !("startChild" in this.#target || "transport" in this.#target))
+      throw new UsageError(
+        "http: this system's simulated nodes serve no HTTP; choose a workload that uses the system's own clients",
+      );
     const isPath = typeof path === "string" && path.startsWith("/");
     if (isPath && !port)
       throw new UsageError(`http: ${path} has no port; give the system ports, or the request { port }`);

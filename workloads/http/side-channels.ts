@@ -1,5 +1,4 @@
 /** Code that takes an address may write beside `http`, by `fetch` or a driver. A refusal then proves nothing. */
-import type { HttpError } from "./protocol.ts";
 
 const ADDRESSES: readonly string[] = ["address", "addressOf", "services", "endpoint"];
 
@@ -22,7 +21,7 @@ export class TakenFields {
   }
 
   /** Whether an address was taken, and not for the refused request itself. */
-  mayBypass(refusal: HttpError): boolean {
+  mayBypass(refusal: Error): boolean {
     return ADDRESSES.some((name) => this.has(name)) && !/^\w+ http/.test(refusal.message);
   }
 }

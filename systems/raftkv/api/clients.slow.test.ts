@@ -251,7 +251,7 @@ describe("bytes that are no message", () => {
     };
     for (let round = 0; round < 10; round++)
       await Promise.all(
-        [...methodSchemas].map(([path, { methodKind }]) => send(path, methodKind !== "unary", fields())),
+        [...methodSchemas()].map(([path, { methodKind }]) => send(path, methodKind !== "unary", fields())),
       );
     raw.close();
     const kv = bed.client(pb.KVClient, "m1");

@@ -22,7 +22,7 @@ import { methodSchemas, schema } from "./schema.ts";
 
 export interface GatewayOptions {
   readonly maxRequestBytes: number;
-  readonly metrics: EdgeMetrics;
+  readonly metrics: Pick<EdgeMetrics, "begin">;
 }
 
 const JSON_TYPE = "application/json";
@@ -37,7 +37,7 @@ export function gateway(
     // etcd still serves the prefix of its 3.3.
     const path = ROUTES.get(exchange.url.pathname.replace(/^\/v3beta\//, "/v3/"));
     const bound = path === undefined ? undefined : byPath.get(path);
-    const described = path === undefined ? undefined : methodSchemas.get(path);
+    const described = path === undefined ? undefined : methodSchemas().get(path);
     if (bound === undefined || described === undefined) notFound(exchange);
     else if (exchange.method !== "POST") answer(exchange, 405, METHOD_NOT_ALLOWED);
     else new GatewayCall(exchange, bound, described, maxRequestBytes, metrics.begin(bound.method));
@@ -179,7 +179,7 @@ class GatewayCall implements StreamCall<unknown, unknown> {
 
   #decode(text: string): unknown {
     const { input } = this.#described;
-    const options = { registry: schema, ignoreUnknownFields: true };
+    const options = { registry: schema(), ignoreUnknownFields: true };
     const bytes = toBinary(input, fromJson(input, JSON.parse(text) as JsonValue, options));
     this.#meter.received(bytes.length);
     return this.#method.requestDeserialize(Buffer.from(bytes));
@@ -190,7 +190,7 @@ class GatewayCall implements StreamCall<unknown, unknown> {
     const bytes = this.#method.responseSerialize(response);
     this.#meter.sent(bytes.length);
     const message = fromBinary(output, bytes);
-    return toJson(output, message, { useProtoFieldName: true, registry: schema });
+    return toJson(output, message, { useProtoFieldName: true, registry: schema() });
   }
 }
 

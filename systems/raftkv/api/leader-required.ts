@@ -4,7 +4,7 @@
  * their streams end when it has known none for a while.
  */
 import { ErrNoLeader, ErrNotCapable, ErrNotSupportedForLearner } from "../kv/errors.ts";
-import type { LocalMember } from "./member.ts";
+import type { MemberAccess } from "./member.ts";
 import { type Bound, type Call, RpcError } from "./rpc.ts";
 
 const METADATA = "hasleader";
@@ -24,7 +24,7 @@ export interface LeaderGuard {
   close(): void;
 }
 
-export function requireLeader({ node }: LocalMember, bug?: string): LeaderGuard {
+export function requireLeader({ node }: MemberAccess, bug?: string): LeaderGuard {
   const streams = new Set<{ end(error: RpcError): void }>();
   let missing = 0;
   const timer = setInterval(() => {

@@ -23,6 +23,9 @@ export interface LocalMember {
   dial(handlers: ConnectionHandlers<ServerMessage>): MemberConnection;
 }
 
+/** What the handlers of requests need of a member. */
+export type MemberAccess = Pick<LocalMember, "node" | "dial">;
+
 export interface MemberConnection {
   send(message: ClientMessage): void;
   /** Keeps back what the member sends; too much of it, and the member tells its watches no more. */
@@ -42,14 +45,14 @@ export const STOPPED = "etcdserver: server stopped";
 
 /** All requests of the edge, over one connection. */
 export class MemberClient {
-  readonly local: LocalMember;
-  readonly #authentication: Authentication;
+  readonly local: MemberAccess;
+  readonly #authentication: Pick<Authentication, "caller">;
   readonly #connection: MemberConnection;
   readonly #waiting = new Map<number, Waiting>();
   #lastId = 0;
   #closed = false;
 
-  constructor(local: LocalMember, authentication: Authentication) {
+  constructor(local: MemberAccess, authentication: Pick<Authentication, "caller">) {
     this.local = local;
     this.#authentication = authentication;
     this.#connection = local.dial({

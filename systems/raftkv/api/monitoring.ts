@@ -9,7 +9,11 @@ import { health, PROBES, probe } from "./probes.ts";
 type Serve = (exchange: Exchange) => void;
 
 /** Requests for any other path go to `otherwise`. */
-export function monitoring(member: MemberClient, metrics: EdgeMetrics, otherwise: Serve): Serve {
+export function monitoring(
+  member: MemberClient,
+  metrics: Pick<EdgeMetrics, "contentType" | "text">,
+  otherwise: Serve,
+): Serve {
   const probing = async (exchange: Exchange): Promise<void> => {
     const { sound, text } = await probe(member, exchange.url);
     respond(exchange, sound ? 200 : 503, "text/plain; charset=utf-8", text);

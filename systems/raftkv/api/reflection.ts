@@ -42,13 +42,13 @@ function answer({ messageRequest }: ServerReflectionRequest, services: readonly 
         listServicesResponse: { service: services.map((name) => ({ name })) },
       };
     case "fileByFilename": {
-      const file = schema.getFile(messageRequest.fileByFilename);
+      const file = schema().getFile(messageRequest.fileByFilename);
       return file === undefined ? notFound(messageRequest.fileByFilename) : files(file);
     }
     case "fileContainingSymbol": {
       const symbol = messageRequest.fileContainingSymbol;
       const parent = symbol.slice(0, symbol.lastIndexOf("."));
-      const found = schema.get(symbol) ?? schema.get(parent);
+      const found = schema().get(symbol) ?? schema().get(parent);
       return found === undefined ? notFound(symbol) : files(found.file);
     }
     case "allExtensionNumbersOfType": {

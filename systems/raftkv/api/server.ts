@@ -6,39 +6,23 @@ import http from "node:http";
 import net from "node:net";
 import type tls from "node:tls";
 import { PREFACE } from "../../../protocols/http2/frames.ts";
-import { ElectionService } from "../../etcd/protocol/generated/election.ts";
 import { HealthService } from "../../etcd/protocol/generated/health.ts";
-import { LockService } from "../../etcd/protocol/generated/lock.ts";
-import {
-  AuthService,
-  ClusterService,
-  KVService,
-  LeaseService,
-  MaintenanceService,
-  WatchService,
-} from "../../etcd/protocol/generated/rpc.ts";
+import { AuthService } from "../../etcd/protocol/generated/rpc.ts";
 import { Credentials, type TlsFiles } from "../live/credentials.ts";
 import { FAREWELL_MS } from "../node/departure.ts";
 import { authHandlers } from "./auth.ts";
 import { Authentication } from "./authentication.ts";
-import { clusterHandlers } from "./cluster.ts";
-import { electionHandlers } from "./election.ts";
 import { type Exchange, http1Exchange, http2Exchange } from "./exchange.ts";
 import { gateway, notFound } from "./gateway.ts";
 import { GrpcCarrier } from "./grpc.ts";
 import { healthHandlers } from "./health.ts";
-import { kvHandlers } from "./kv.ts";
 import { requireLeader } from "./leader-required.ts";
-import { leaseHandlers } from "./lease.ts";
-import { lockHandlers } from "./lock.ts";
-import { maintenanceHandlers } from "./maintenance.ts";
 import { type LocalMember, MemberClient } from "./member.ts";
 import { EdgeMetrics } from "./metrics.ts";
 import { monitoring } from "./monitoring.ts";
 import { reflectionMethods } from "./reflection.ts";
 import { type Bound, bind } from "./rpc.ts";
-import { watchHandlers } from "./watch.ts";
-import { encodeWatchResponse } from "./watch-events.ts";
+import { MAX_REQUEST_BYTES, storeServices } from "./services.ts";
 
 export interface Listening {
   /** A port of 0 finds a free one. */
@@ -73,7 +57,6 @@ export interface Edge {
 }
 
 const BCRYPT_COST = 10;
-const MAX_REQUEST_BYTES = 1.5 * 1024 * 1024;
 const BEGINNING = PREFACE.toString("latin1");
 /** Bytes of it with which no request of HTTP/1 begins. */
 const TELLING = 3;
@@ -88,20 +71,11 @@ export async function serveEtcd(local: LocalMember, options: EdgeOptions): Promi
   const metrics = new EdgeMetrics(local);
   const guard = requireLeader(local, options.bug);
   const services = [
-    ...bind(KVService, kvHandlers(member)),
-    ...bind(
-      { watch: { ...WatchService.watch, responseSerialize: encodeWatchResponse } },
-      watchHandlers(member, { fragmentBytes: maxRequestBytes }),
-    ),
-    ...bind(LeaseService, leaseHandlers(member)),
-    ...bind(ClusterService, clusterHandlers(member)),
-    ...bind(MaintenanceService, maintenanceHandlers(member, { quotaBytes: options.quotaBytes ?? 0 })),
+    ...storeServices(member, maxRequestBytes, options.quotaBytes ?? 0),
     ...bind(
       AuthService,
       authHandlers(member, authentication, { bcryptCost: options.bcryptCost ?? BCRYPT_COST }),
     ),
-    ...bind(LockService, lockHandlers(member)),
-    ...bind(ElectionService, electionHandlers(member)),
   ].map(guard.around);
   const methods = [...services, ...bind(HealthService, healthHandlers(local))];
   for (const { method } of methods) metrics.declare(method);

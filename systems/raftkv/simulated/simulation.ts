@@ -22,6 +22,7 @@ import { Chronicle } from "../observers/node-events.ts";
 import { ProgressWatch } from "../observers/progress/watch.ts";
 import { RoundTrips } from "../observers/round-trip.ts";
 import type { RaftKvOptions } from "../options.ts";
+import { gatewayTransport } from "./http.ts";
 import { Operator } from "./operator.ts";
 import { RecoveryCore } from "./recovery-core.ts";
 import { Roster } from "./roster.ts";
@@ -71,6 +72,10 @@ function attach(cluster: Simulation<RaftKvOptions>): SimulationHooks {
     onDiskFault(_node, fault) {
       if (fault && DESTRUCTIVE.includes(fault.kind)) invariants.check.forgets(`disk fault (${fault.kind})`);
     },
+    context: (context) => ({
+      ...context,
+      transport: gatewayTransport(context.network ?? cluster.network, roster),
+    }),
     stop: (node) => roster.stop(node),
     isRemoved: (node) => roster.machine(node).vacant,
     listKeys(name) {

@@ -25,9 +25,9 @@ export async function attemptWrite<Out extends Json>(
   try {
     return await body();
   } catch (error) {
-    if (error instanceof FalseRefusal) return { type: "fail", error: error.message };
+    if (error instanceof FalseRefusal) return fail(error.message);
     if (!(error instanceof ApiError)) throw error;
-    return { type: error.definite ? "fail" : "info", error: describe(error) };
+    return (error.definite ? fail : info)(describe(error));
   }
 }
 
@@ -45,7 +45,7 @@ export async function attemptRead<Out extends Json>(
     return await body();
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    return { type: "fail", error: describe(error) };
+    return fail(describe(error));
   }
 }
 
@@ -57,4 +57,24 @@ export async function attemptRead<Out extends Json>(
  */
 export function ok<Out extends Json>(value: Out): Outcome<Out> {
   return { type: "ok", value };
+}
+
+/**
+ * Makes the {@link Outcome} of an operation that did not and will not take effect.
+ *
+ * @example
+ * fail("not the leader"); // { type: "fail", error: "not the leader" }
+ */
+export function fail(error: string): Outcome<never> {
+  return { type: "fail", error };
+}
+
+/**
+ * Makes the {@link Outcome} of an operation that may have taken effect, or may do so later.
+ *
+ * @example
+ * info("timed out"); // { type: "info", error: "timed out" }
+ */
+export function info(error: string): Outcome<never> {
+  return { type: "info", error };
 }
