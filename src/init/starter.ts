@@ -176,9 +176,9 @@ export async function writeStarter(
   const filesOf = (installation?: string): ReadonlyMap<string, string> =>
     typeof starter === "string" ? starterFiles(starter, system) : applicationFiles(starter, installation);
   const files = filesOf();
-  const taken = [...new Set([findConfig(".") ?? [], ...files.keys()].flat())].filter((path) =>
-    existsSync(path),
-  );
+  // A project has only one config, whatever its extension. The starter of a cluster needs none.
+  const config = starter === "cluster" ? undefined : findConfig(".");
+  const taken = [...new Set([config ?? [], ...files.keys()].flat())].filter((path) => existsSync(path));
   if (taken.length > 0) {
     const isOwn = findConfig(".") === undefined && taken.some((path) => isSource(path) || path === "go.mod");
     const remedy = isOwn ? "or define the application here, by init without a starter" : "or move them away";

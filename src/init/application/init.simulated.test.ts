@@ -114,3 +114,10 @@ it("writes nothing into a project that it cannot read", async () => {
   });
   expect(readdirSync(root)).toEqual(["Cargo.toml"]);
 });
+
+it("writes the starter of a cluster beside a config, and leaves that config alone", async () => {
+  const root = projectWith({ "package.json": "{}", "faultline.config.ts": "export default {};" });
+  expect(await faultline(["init", "cluster"], root)).toMatchObject({ status: 0 });
+  expect(readdirSync(root)).toContain("suite.yaml");
+  expect(readFileSync(join(root, "faultline.config.ts"), "utf8")).toBe("export default {};");
+});
