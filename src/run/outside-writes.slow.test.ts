@@ -11,7 +11,7 @@ const PUT = { kind: "put", key: "hello", value: "world" };
 async function audited(input, outside = [], mangle = (request) => request) {
   const resolved = resolveNames(resolve({ nodes: 3, duration: 3, rate: 40, seed: 1, faults: [], ...input }));
   const own = new OwnWrites();
-  let unnoted;
+  let unnoted = null;
   const noting = (api) => {
     unnoted = api;
     const request = (each, caller) => api.request(mangle(each), caller);

@@ -23,8 +23,10 @@ describe("from code", () => {
   systemTest("an assertion passes, or fails with the shrunk run and its report", async () => {
     await isLinearizable(false, store);
     const { message } = await isLinearizable(true, store).catch((error) => error);
-    expect(message).toMatch(/^seed 0 is invalid: Stale read: [\s\S]*\nshrunk to /);
-    expect(existsSync(/^report: (.*)$/m.exec(message)[1])).toBe(true);
+    expect(message).toMatch(
+      /^Stale read: .*\n +1 .* on n\d: write[\s\S]*\n +✗ \d .* on n\d: read .*→[\s\S]*\n +Seed +0, shrunk to /,
+    );
+    expect(existsSync(/^ +Report +(.*)$/m.exec(message)[1])).toBe(true);
   });
 
   it.each([

@@ -1,7 +1,6 @@
 /** Runs from code: one call for a plan, and an assertion for test runners. */
 
 import { AssertionError } from "node:assert";
-import { resolve as absolute } from "node:path";
 import type { PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -11,11 +10,11 @@ import { type Config, type Project, projectOf } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
 import { planOf } from "../settings/spellings.ts";
 import { warnIfStale } from "../store/stale-build.ts";
+import { failureMessage } from "./failure-message.ts";
 import { requireDependencies } from "./guards/dependency-guards.ts";
 import { idleSettings, layerIn } from "./idle-settings.ts";
 import { withDefaults } from "./resolve.ts";
-import { storedStory } from "./run-report.ts";
-import { extent, isShrinkable, scriptLines, shrinkAndStore } from "./shrunk-run.ts";
+import { extent, isShrinkable, shrinkAndStore } from "./shrunk-run.ts";
 import { runAndStore, runInMemory, type StoredRun } from "./stored-run.ts";
 
 /** A {@link PlanInput} whose `system` may be a name or a definition, and whose `options` are the system's. */
@@ -62,7 +61,7 @@ export async function runPlan<Options>(
 
 /**
  * Runs a plan as a test, in any test runner. It rejects unless every seed is valid and none is vacuous. The error has
- * the failure, shrunk if it was simulated, and the path of its report.
+ * the steps of the failure, which are shrunk if it was simulated, the seed, and the path of the report.
  *
  * @example
  * await assertValid({ system: "raftkv", workload: "register", faults: ["partition"] }, { seeds: 20 });
@@ -88,8 +87,10 @@ export async function assertValid<Options>(
       shrinkBudget > 0 && isShrinkable(found)
         ? await shrinkAndStore(found.plan, project, { store, budget: shrinkBudget, original: found })
         : undefined;
+    const small = shrunk?.isUnchanged ? undefined : shrunk;
+    const seed = `${found.plan.seed}${small ? `, shrunk to ${extent(small.plan)}` : ""}`;
     throw new AssertionError({
-      message: describe(found, shrunk?.isUnchanged ? undefined : shrunk, project),
+      message: failureMessage(small ?? found, project, { Seed: seed }),
       stackStartFn: assertValid,
     });
   }
@@ -117,19 +118,4 @@ export function prepare<Options>(
 function warnIfIdle(plan: PlanInput, project: Project): void {
   for (const warning of idleSettings([{ plan, layers: [layerIn("plan", plan)] }], project))
     process.emitWarning(warning);
-}
-
-function describe(found: StoredRun, shrunk: StoredRun | undefined, project: Project): string {
-  const run = shrunk ?? found;
-  const { result, report, repeat, plan, directory } = run;
-  const headline = storedStory(directory.path, project, run)?.headline ?? result.summary;
-  const verdict = result.validity === "valid" ? "vacuous" : result.validity;
-  const steps = shrunk === undefined ? [] : [`shrunk to ${extent(plan)}:`, ...scriptLines(shrunk)];
-  return [
-    `seed ${found.plan.seed} is ${verdict}: ${headline}`,
-    ...(headline === result.summary ? [] : [result.summary]),
-    ...steps,
-    `report: ${absolute(report)}`,
-    `repeat: ${repeat}`,
-  ].join("\n");
 }

@@ -5,10 +5,10 @@ import { UsageError } from "../../core/usage-error.ts";
 import { projectOf } from "../project/config.ts";
 import { findConfig, loadProject } from "../project/load.ts";
 import { isDeterministic } from "../registry.ts";
+import { failureMessage } from "../run/failure-message.ts";
 import { idleSettings, layerIn } from "../run/idle-settings.ts";
 import { placeIn } from "../run/resolve.ts";
 import { type PlanRequest, prepare, type RunOptions } from "../run/run-plan.ts";
-import { storedStory } from "../run/run-report.ts";
 import { runAndStore, runInMemory, type StoredRun } from "../run/stored-run.ts";
 import { withOverrides } from "../settings/spellings.ts";
 import { readScenarioFile, scenarioFiles } from "../store/scenario-files.ts";
@@ -68,14 +68,13 @@ export async function assertScenario(path: string, options: ScenarioOptions = {}
     });
     if (outcome.code === 0) continue;
     const run = repeats ? await runAndStore(outcome.plan, project, store) : (outcome.run as StoredRun);
-    const headline = storedStory(run.directory.path, project, run)?.headline ?? run.result.summary;
-    const lines = [
-      `${scenario.name}${scenario.broken ? `, ${form} form` : ""}: ${outcomeInWords(scenario, form, outcome)}`,
-      ...(run.result.validity === "invalid" ? [headline] : []),
-      `report: ${absolute(run.report)}`,
-      `repeat: ${run.repeat}`,
-    ];
-    failures.push(lines.join("\n"));
+    const where = `${scenario.name}${scenario.broken ? `, ${form} form` : ""}`;
+    const result = `${where}: ${outcomeInWords(scenario, form, outcome)}`;
+    failures.push(
+      run.result.validity === "invalid"
+        ? failureMessage(run, project, { Scenario: result, Seed: `${run.plan.seed}` })
+        : `${result}\n  Report  ${absolute(run.report)}\n  Repeat  ${run.repeat}`,
+    );
   }
   if (failures.length > 0)
     throw new AssertionError({ message: failures.join("\n\n"), stackStartFn: assertScenario });
