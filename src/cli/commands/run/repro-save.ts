@@ -1,4 +1,4 @@
-/** `faultline repro F-3fa9c1 --save FILE`: keeps a finding or a failed run as a scenario file. */
+/** `faultline repro F-3fa9c1 --save FILE`: keeps a finding, a failed run or a built-in scenario as a scenario file. */
 
 import { dirname, relative } from "node:path";
 import { stdout } from "node:process";
@@ -8,6 +8,7 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { listed } from "../../../../reports/html/format.ts";
 import { patternOf } from "../../../findings/pattern.ts";
+import { yamlOf } from "../../../findings/plan-text.ts";
 import { readPlan } from "../../../findings/recheck.ts";
 import { reproducersIn } from "../../../findings/records.ts";
 import { isTimed, type Reproducer } from "../../../findings/reproducer.ts";
@@ -16,12 +17,12 @@ import { settingsOf, withoutThese } from "../../../findings/settings.ts";
 import { seenIn, sightingsOf } from "../../../findings/sightings.ts";
 import { Simulator } from "../../../findings/simulator.ts";
 import type { Located } from "../../../flags/located.ts";
-import { isDeterministic } from "../../../registry.ts";
+import { builtins, isDeterministic, systemOf } from "../../../registry.ts";
 import { CpuBudget } from "../../../run/cpu-budget.ts";
 import { projectFlags, quote } from "../../../run/repeat-line.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
 import { type SavedFinding, savedScenario } from "../../../scenarios/saved.ts";
-import { planOf } from "../../../scenarios/scenario.ts";
+import { type NamedScenario, planOf } from "../../../scenarios/scenario.ts";
 import { planOfStored } from "../../../store/open-run.ts";
 import { writeScenarioFile } from "../../../store/scenario-files.ts";
 import { warnIfGiven } from "../../options/options.ts";
@@ -46,16 +47,7 @@ export async function saveFinding(name: string, path: string, command: Command):
 
 /** Measures how often the run's plan fails, which says how many passes the scenario needs. Rejects with UsageError. */
 export async function saveRun(name: string, path: string, command: Command): Promise<void> {
-  const { seed, trials, budget, only, set, place } = command.opts();
-  const idle = {
-    "--seed": seed,
-    "--trials": trials,
-    "--budget": budget,
-    "--only": only,
-    "--set": set,
-    "--place": place,
-  };
-  warnIfGiven(idle, "--save keeps the run's own plan");
+  warnOfChanges(command, "--save keeps the run's own plan");
   await openProject(command);
   const stored = planOfStored(name);
   if (!isDeterministic(stored))
@@ -76,6 +68,28 @@ export async function saveRun(name: string, path: string, command: Command): Pro
   const [best = unmeasured] = await simulator.reproducers([unmeasured], patterns, {}, true);
   const reproducers = [{ ...best, plan: withoutIdle(plan, {}) }];
   save({ id: name, isRun: true, headline: "", patterns, reproducers }, path, {});
+}
+
+/** The file is the user's to change, for example to test another system. Throws UsageError. */
+export function saveBuiltin(builtin: NamedScenario, path: string, command: Command): void {
+  warnOfChanges(command, "--save keeps the scenario's own plan, which you can then edit");
+  const { name, alias: _, related: __, ...fields } = builtin;
+  const schema = `yaml-language-server: $schema=${slashed(relative(dirname(path), SCHEMA))}`;
+  // A file without a system would test the project's.
+  const system = fields.system ?? systemOf({}, builtins).name;
+  writeScenarioFile(
+    path,
+    yamlOf({ version: 1, system, ...fields }, schema, `The built-in scenario ${name}.`),
+  );
+  stdout.write(
+    `saved ${name} as ${printable(path)}\n  run it: npx faultline repro ${printable(quote(path))}\n`,
+  );
+  printJson({ id: name, file: path });
+}
+
+function warnOfChanges(command: Command, why: string): void {
+  const flags = ["seed", "trials", "budget", "only", "set", "place"];
+  warnIfGiven(Object.fromEntries(flags.map((flag) => [`--${flag}`, command.getOptionValue(flag)])), why);
 }
 
 function save(

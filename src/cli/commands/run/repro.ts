@@ -71,7 +71,7 @@ import {
   scenarioJson,
 } from "./repro-output.ts";
 import { refuseDebugging, reproduceRun, runNamed } from "./repro-run.ts";
-import { saveFinding, saveRun } from "./repro-save.ts";
+import { saveBuiltin, saveFinding, saveRun } from "./repro-save.ts";
 
 interface ReproFlags extends TrialFlags, HostFlags, AttachFlags {
   readonly only?: FormName;
@@ -131,7 +131,10 @@ export function reproCommand(): Command {
         ...FORMS,
       ]),
     )
-    .option("--save <file>", "save the finding or run as a scenario file, to keep it as a regression test")
+    .option(
+      "--save <file>",
+      "save the finding, run or built-in scenario as a file, to keep it as a regression test",
+    )
     .option("--no-hunt", "only repeat the steps that showed the bug; this can miss a partial fix")
     .option("--jobs <count>", "worker threads for the hunt (default: one per core)")
     .addOption(systemOption())
@@ -145,9 +148,11 @@ export function reproCommand(): Command {
       if (run !== undefined && save === undefined) return reproduceRun(run, command);
       refuseDebugging(command);
       if (run !== undefined && save !== undefined) return saveRun(run, save, command);
+      const builtin = namedScenarios.find((each) => each.name === name);
+      if (save !== undefined && builtin !== undefined) return saveBuiltin(builtin, save, command);
       if (save !== undefined && !isFindingId(name ?? ""))
         throw new UsageError(
-          "--save: name a finding or a run, as in npx faultline repro F-3fa9c1 --save FILE",
+          "--save: name a finding, a run or a built-in scenario, as in npx faultline repro F-3fa9c1 --save FILE",
         );
       if (name === undefined) {
         warnOfAll(command, "no scenario is named");
