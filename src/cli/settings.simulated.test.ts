@@ -126,3 +126,37 @@ it.each([
   expect(new Set(cuts.map(({ cut }) => cut.length))).toEqual(new Set(links));
   if (target === "followers") expect(trace.filter(({ kind }) => kind === "become-leader")).toHaveLength(1);
 });
+
+it("a study and a suite that name their system's file take that system's options", async () => {
+  writeFileSync(
+    join(folder, "tally.mjs"),
+    `import { defineSystem, request, serve, z } from "faultline";
+export default defineSystem({
+  name: "tally",
+  options: z.object({ factor: z.number().default(1) }),
+  node(runtime, { options }) {
+    let sum = 0;
+    serve(runtime, { add: (amount) => void (sum += options.factor * amount), read: () => sum });
+  },
+  clients: { counter: (node) => ({ add: (n) => request(node, "add", n), read: () => request(node, "read") }) },
+});`,
+  );
+  const [base, vary] = [{ ...QUIET, system: "./tally.mjs" }, { "tally.factor": [1, 2] }];
+  const study = { name: "own", question: "Which?", base, vary, metrics: ["latency"] };
+  const suite = { name: "own", base, matrices: [{ name: "factors", vary }] };
+  for (const [words, content, wanted] of [
+    ["tune", study, 0],
+    ["suite", suite, 1],
+  ] as const) {
+    const { code, out, err } = await command(`${words} file.yaml --jobs 1 --trials 2`, content);
+    expect([code, out], err).toEqual([wanted, expect.stringContaining("Excess increment")]);
+  }
+});
+
+it("a built-in scenario that is saved as a file still shows its bug", async () => {
+  expect(await inProcess("repro watch-loss --save loss.yaml".split(" "), folder)).toMatchObject({ code: 0 });
+  expect(await inProcess("repro loss.yaml --only broken".split(" "), folder)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining("Lost watch event"),
+  });
+});

@@ -40,7 +40,7 @@ import {
   finishing,
   sessionOf,
 } from "./campaign.ts";
-import { defaultFile } from "./default-file.ts";
+import { defaultFile, takingSystemFrom } from "./default-file.ts";
 import { suiteAgainst } from "./suite-against.ts";
 
 interface SuiteFlags extends CampaignFlags, HostFlags, AttachFlags, TrialFlags {
@@ -102,6 +102,7 @@ export function suiteCommand(): Command {
     .addOption(allowOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
+    .hook("preAction", takingSystemFrom("suite"))
     .action(async (given: string | undefined, flags: SuiteFlags) => {
       const name = given ?? (flags.resume === undefined ? defaultFile("suite") : undefined);
       const suite = (): Suite => {

@@ -37,7 +37,7 @@ import {
   finishing,
   sessionOf,
 } from "./campaign.ts";
-import { defaultFile } from "./default-file.ts";
+import { defaultFile, takingSystemFrom } from "./default-file.ts";
 
 interface TuneFlags extends CampaignFlags, AttachFlags, TrialFlags {
   readonly margin?: string;
@@ -91,6 +91,7 @@ export function tuneCommand(): Command {
     .addOption(allowOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
+    .hook("preAction", takingSystemFrom("study"))
     .action(async (given: string | undefined, flags: TuneFlags) => {
       const { resume, system, confirm } = flags;
       const name = given ?? (resume === undefined ? defaultFile("study") : undefined);
