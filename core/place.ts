@@ -113,6 +113,12 @@ export interface Stage<Api> {
   observedSoFar?(): Pick<Observed, "trace" | "nodeEnds" | "hindrance" | "handicap">;
   /** What the backend itself observed. Call it after the last `drive`. */
   observed(): Observed;
+  /**
+   * Opens the cluster to other programs of this machine. From then on, nothing more is written to the `remains`.
+   *
+   * @hidden
+   */
+  expose?(): Promise<Exposed>;
   /** Stops everything. If `failed`, the backend keeps what the nodes leave behind. */
   close(failed: boolean): Promise<void>;
   /**
@@ -120,6 +126,20 @@ export interface Stage<Api> {
    * whatever the backend has skipped or altered belongs into the `omissions` that it has observed.
    */
   remarks?(): readonly string[];
+}
+
+/**
+ * What a person needs to examine a cluster.
+ *
+ * @hidden
+ */
+export interface Exposed {
+  /** The URL of each node that has a port. It stays the same through faults and restarts. */
+  readonly urls: ReadonlyMap<NodeId, string>;
+  /** A directory that is removed with the cluster, also after a SIGKILL. */
+  readonly scratch: string;
+  /** The directory that has NODE.log for each node. */
+  readonly logs: string;
 }
 
 /** What a backend has observed inside the cluster. */

@@ -22,7 +22,7 @@ const srcFloors = [
   ["pack", "serve", "campaigns.ts"],
   ["reopen"],
   ["against"],
-  ["bisect", "check", "compare", "doctor", "etcd", "init", "arbitrary.ts", "catalogue.ts"],
+  ["bisect", "check", "compare", "doctor", "etcd", "init", "up", "arbitrary.ts", "catalogue.ts"],
   ["flags"],
   ["campaign"],
   ["scenarios"],
@@ -262,6 +262,7 @@ const application = [
   "src/serve/",
   "src/store/",
   "src/tasks/",
+  "src/up/",
 ];
 
 /** Code that must give the same bytes on every machine. */

@@ -74,6 +74,12 @@ export class RealCluster<Api> implements Cluster<Api> {
     return this.#connect(this.services === undefined ? context : { ...context, plan, options });
   }
 
+  /** Where the tester reaches a node; undefined if the node has no port. */
+  urlOf(node: NodeId): string | undefined {
+    const { services, service, nodes, port } = this.#probes.context(node);
+    return port === 0 ? undefined : services[service]?.urls[nodes.indexOf(node)];
+  }
+
   get tally(): Tally {
     return this.#nodes.events.tally;
   }

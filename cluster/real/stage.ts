@@ -6,7 +6,7 @@ import type { Verdict } from "../../core/checker.ts";
 import type { Usage } from "../../core/cluster/usage.ts";
 import type { Ability } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import type { Observed, Stage } from "../../core/place.ts";
+import type { Exposed, Observed, Stage } from "../../core/place.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { altered, type Omission, remarksIn } from "../../core/scope.ts";
@@ -73,7 +73,7 @@ class RealStage<Api> implements Stage<Api> {
   readonly began = 0;
   readonly #nodes: Nodes;
   readonly #remains: string | undefined;
-  readonly #copies: LogCopies | undefined;
+  #copies: LogCopies | undefined;
   readonly #unreachedData: Omission[] = [];
   #states: Verdict | undefined;
 
@@ -201,6 +201,18 @@ class RealStage<Api> implements Stage<Api> {
       ...refusalsInWords(this.#nodes).map((text) => altered("some operations on files", text)),
       ...(clocks.remarks?.() ?? []).map((text) => altered("a part of the clock faults", text)),
     ];
+  }
+
+  async expose(): Promise<Exposed> {
+    const { names, machines } = this.#nodes;
+    this.#copies?.close();
+    this.#copies = undefined;
+    const urls = new Map<NodeId, string>();
+    for (const node of names) {
+      const url = this.cluster.urlOf(node);
+      if (url !== undefined) urls.set(node, (await machines.reachFrom?.([url]))?.[0] ?? url);
+    }
+    return { urls, scratch: machines.scratch, logs: logsIn(machines.scratch) };
   }
 
   async close(failed: boolean): Promise<void> {

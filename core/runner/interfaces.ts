@@ -16,6 +16,7 @@ import type { Cutoff } from "../runtime/cutoff.ts";
 import type { Omissions } from "../scope.ts";
 import type { Probe, ProberCalls, Workload } from "../workload.ts";
 import type { Ending, EndingScene } from "./ending.ts";
+import type { HeldCluster } from "./held.ts";
 import type { Mover, MoverFactory } from "./mover.ts";
 import type { OngoingRun } from "./ongoing-run.ts";
 import type { StageFactory } from "./stage.ts";
@@ -217,6 +218,18 @@ export interface Sink {
    * @hidden
    */
   monitor?(run: OngoingRun): () => void;
+  /**
+   * Gets the cluster of a run that has failed, and has to close it.
+   *
+   * @hidden
+   */
+  readonly keep?: ((held: HeldCluster) => void) | undefined;
+  /**
+   * Whether the run ends in place of the first heal that follows a violation, so that the faults stay in force.
+   *
+   * @hidden
+   */
+  readonly keepsFaults?: boolean | undefined;
   /** Called when all events are recorded and checking begins, which may take long without a pause. */
   onChecking?(): void;
 }

@@ -80,10 +80,15 @@ export class Load {
   /** The plan's script, and the workload's operations while that asks for them. */
   scripted(from: Nanos): OpGenerator {
     const plan = this.#plan;
-    const player = this.#playerOf(this.#optionsOf(this.#faults, 0, from));
+    const player = this.player(from);
     player.playScript(plan);
     if (!plan.scriptSteps?.some(({ load }) => load)) return player.feed;
     return any(player.feed, new WhileLoading(clients(paced(this.#operations, plan)), player, null));
+  }
+
+  /** A player that has no steps yet. */
+  player(from: Nanos): Player {
+    return this.#playerOf(this.#optionsOf(this.#faults, 0, from));
   }
 
   #optionsOf(faults: readonly Fault[], round: number, from: Nanos): OptionsOf {

@@ -2,6 +2,8 @@
 
 import { Budget, type Checker, type Validity, type Verdict } from "../checker.ts";
 import type { Cluster } from "../cluster.ts";
+import { NotInjectedError } from "../fault.ts";
+import { faultCall } from "../history/fault-call.ts";
 import type { History } from "../history/history.ts";
 import { AWAIT_MAJORITY, END_MINORITY, type Minority } from "../history/minority.ts";
 import { type Call, IDLE, type Json, type Nanos, type Op } from "../history/op.ts";
@@ -18,6 +20,7 @@ import { type Runtime, SECOND } from "../runtime/runtime.ts";
 import { playOf } from "../script/play.ts";
 import { boundOfSteps, Player } from "../script/player.ts";
 import type { OptionsOf, Scene } from "../script/scene.ts";
+import { UsageError } from "../usage-error.ts";
 import type { Arrivals } from "./arrivals.ts";
 import { beginsInvalid, EarlyCheck } from "./early-check.ts";
 import type { EndingScene } from "./ending.ts";
@@ -82,6 +85,8 @@ export class OngoingRun {
   readonly loads: { readonly from: number; readonly until: number }[] = [];
   /** A violation was found during the load, and the plan has `failFast`. */
   hasFailed = false;
+  /** A person has the cluster. Nothing is checked, and a mistake in a fault's value ends nothing. */
+  isHeld = false;
   /** Set once a budget or an interruption has taken a part of the run away. */
   cut: Cut | undefined;
   /** Plays the script, or this round's schedule of faults. */
@@ -231,7 +236,7 @@ export class OngoingRun {
   }
 
   /** Returns a function that gives the run a new `player`. Call it after the workload's setup. */
-  playerFactory(): (optionsOf: OptionsOf) => Player {
+  playerFactory(changes: Partial<Scene> = {}): (optionsOf: OptionsOf) => Player {
     const { plan, workload, faults, servesByMajority, store } = this.test;
     const { cluster, recording } = this;
     const scene: Scene = {
@@ -249,7 +254,8 @@ export class OngoingRun {
       hitsOf: (fault, span) => recording.injectors.hitsOf(fault, span),
       unfinishedOf: (fault, span) => recording.injectors.unfinishedOf(fault, span),
       wake: () => recording.driver.wake(),
-      isViolated: () => beginsInvalid(recording.events, workload.checkers, Math.ceil(plan.budget * MID_RUN)),
+      isViolated: () => this.#isViolated(),
+      ...changes,
     };
     return (optionsOf) => {
       this.player = new Player(scene, optionsOf);
@@ -262,6 +268,11 @@ export class OngoingRun {
     this.recording.close();
   }
 
+  #isViolated(): boolean {
+    const { plan, workload } = this.test;
+    return beginsInvalid(this.recording.events, workload.checkers, Math.ceil(plan.budget * MID_RUN));
+  }
+
   #react(event: Op): void {
     const { driver } = this.recording;
     for (const listener of this.#listeners) listener(event);
@@ -272,7 +283,7 @@ export class OngoingRun {
       this.isLastRound = true;
       driver.cease();
     }
-    if (this.hasFailed) return;
+    if (this.hasFailed || this.isHeld) return;
     this.early.advance();
     // Once the recovery has begun, the run is about to be checked as a whole, which needs all its final reads.
     if (!this.test.plan.failFast || this.starts.recovery !== undefined) return;
@@ -290,9 +301,23 @@ export class OngoingRun {
     if (call.f === AWAIT_MAJORITY) return this.minority.awaitMajority(call.value as Minority);
     if (call.f === END_MINORITY) return this.minority.end();
     if (call.f === "heal-core") return this.healer.healCore(this.store?.servesAmong);
-    if (call.f !== "heal-all") return this.recording.injectors.invoke(call);
+    if (call.f !== "heal-all") return this.#invoke(call);
     this.recording.ownership.clear();
     return { ...(await this.healer.healAll()), ...this.#unconditionalWrites() };
+  }
+
+  /** Starts or heals one fault. */
+  #invoke(call: Call): Promise<Json> {
+    const { injectors, driver } = this.recording;
+    if (this.isHeld)
+      return injectors.invoke(call).catch((error: unknown) => {
+        throw error instanceof UsageError ? new NotInjectedError(error.message) : error;
+      });
+    const mayEnd = this.sink.keepsFaults && (this.isLoading || this.isScripting);
+    if (!mayEnd || faultCall(call.f).verb !== "heal" || !this.#isViolated()) return injectors.invoke(call);
+    this.hasFailed = true;
+    driver.cease();
+    throw new Error("the fault is left in force");
   }
 
   /** Liveness has only the history, so the heal records which functions are unconditional writes. */

@@ -14,16 +14,19 @@ import type { Op } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import { catchingAssertions, SetupAssertion, strayVerdict } from "../result/assertions/stray.ts";
 import { withCut } from "../result/cut-short.ts";
+import { CutShort } from "../runtime/cutoff.ts";
 import { remarksIn } from "../scope.ts";
 import { restartsByPowerLoss } from "../script/play.ts";
 import { UsageError } from "../usage-error.ts";
 import { BootAgain } from "./boot-again.ts";
 import { checkedRun, concludedCase, failedAtBoot } from "./checking.ts";
 import { count } from "./counts.ts";
+import { HeldCluster } from "./held.ts";
 import type { Run, Sink, Test } from "./interfaces.ts";
 import { OngoingRun } from "./ongoing-run.ts";
 import { withNamedNodes } from "./run-scope.ts";
 import { sequence } from "./stage.ts";
+import { setup } from "./stages/setup.ts";
 import { playUntilCut } from "./stages/until-cut.ts";
 import { RunTasks } from "./tasks.ts";
 
@@ -78,13 +81,28 @@ function needsOf<Api>({ plan, faults, ending }: Test<Api>): Set<Ability> {
   return needs;
 }
 
-async function bootAndRun<Api>(
-  test: Test<Api>,
-  sink: Sink,
-  record: Sink["record"],
-  tasks: RunTasks,
-): Promise<Run> {
-  if (test.stages === undefined) throw new Error("the test has no stages; make it with assemble");
+/** Boots a real cluster with the abilities that the test's faults use, and hands it over after the first stage. */
+export async function bringUp(test: Test<unknown>, cutoff: Sink["cutoff"]): Promise<HeldCluster> {
+  const sink: Sink = { record() {}, messages: false, cutoff };
+  const tasks = new RunTasks(test.plan, test.place.name);
+  let booted: Stage<unknown> | undefined;
+  try {
+    booted = await boot({ ...test, prepare: async () => {} }, sink, tasks);
+    const ongoing = new OngoingRun({ ...test, faults: [], prober: undefined }, booted, sink, () => {}, tasks);
+    const stages = sequence(ongoing, [setup]);
+    const stuck = await booted.drive(playUntilCut(ongoing, stages), stages.limit + ongoing.grace);
+    if (stuck !== undefined) throw new UsageError(stuck);
+    ongoing.close();
+    return await HeldCluster.after(ongoing);
+  } catch (error) {
+    await booted?.close(false);
+    throw cutoff?.cause === undefined ? error : new CutShort();
+  } finally {
+    tasks.end();
+  }
+}
+
+async function boot<Api>(test: Test<Api>, sink: Sink, tasks: RunTasks): Promise<Stage<Api>> {
   const { messages, callSites = false, remains } = sink;
   const watching = { messages, callSites, ...(remains === undefined ? {} : { remains }) };
   tasks.begin("preparing the cluster");
@@ -93,17 +111,32 @@ async function bootAndRun<Api>(
   await test.workload.prepare?.();
   test.requireGeneratedCalls?.();
   count({ kind: "boot" });
-  let booted: Stage<Api>;
   try {
     const booting = test.place.boot(test.plan, watching, needsOf(test));
-    booted = await (test.plan.place === "simulated" ? booting : unlessInterrupted(booting, sink));
+    return await (test.plan.place === "simulated" ? booting : unlessInterrupted(booting, sink));
   } catch (error) {
-    if (error instanceof SetupAssertion) return failedAtBoot(test.plan, [strayVerdict(error.message)]);
     // A remark may name the cause, such as another backend or port than the user expects.
     if (error instanceof UsageError) error.message = [error.message, ...(test.remarks ?? [])].join("\n");
     throw error;
   }
+}
+
+async function bootAndRun<Api>(
+  test: Test<Api>,
+  sink: Sink,
+  record: Sink["record"],
+  tasks: RunTasks,
+): Promise<Run> {
+  if (test.stages === undefined) throw new Error("the test has no stages; make it with assemble");
+  let booted: Stage<Api>;
+  try {
+    booted = await boot(test, sink, tasks);
+  } catch (error) {
+    if (error instanceof SetupAssertion) return failedAtBoot(test.plan, [strayVerdict(error.message)]);
+    throw error;
+  }
   let failed = true;
+  let isKept = false;
   let finished: Run;
   try {
     sink.onStage?.(booted);
@@ -130,9 +163,13 @@ async function bootAndRun<Api>(
     sink.onChecking?.();
     finished = await checkedRun(ongoing, stages, stuck, stray);
     failed = finished.result.validity === "invalid";
+    if (failed && sink.keep && booted.expose && ongoing.cut === undefined) {
+      sink.keep(await HeldCluster.after(ongoing));
+      isKept = true;
+    }
   } finally {
     tasks.begin("stopping the cluster");
-    await booted.close(failed);
+    if (!isKept) await booted.close(failed);
   }
   const { scope, remarks: own = [] } = finished.result;
   const remarks = [

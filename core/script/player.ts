@@ -110,6 +110,11 @@ export class Player {
     });
   }
 
+  /** Plays a step that no plan has. The fault draws from the `round`. It rejects with NeverHeld if no node has a role. */
+  playStep(step: Step, round: number): Promise<void> {
+    return this.#playStep(step, round, undefined);
+  }
+
   /** The steps that did not happen. `isHealed` says whether the run has healed the faults that the script left. */
   missedSteps(history: History, isHealed: boolean, unseen: ReadonlySet<number>): MissedStep[] {
     const missed = this.#outcomes.missed(history, isHealed, unseen);

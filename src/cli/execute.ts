@@ -10,7 +10,7 @@ import { counted } from "../../reports/html/format.ts";
 import { isDeterministic } from "../registry.ts";
 import { holdReports } from "../run/held-reports.ts";
 import { placeIn } from "../run/resolve.ts";
-import { runAndStore, runInMemory, type StoredRun } from "../run/stored-run.ts";
+import { type Following, runAndStore, runInMemory, type StoredRun } from "../run/stored-run.ts";
 import { deferSignals, hasBeenInterrupted } from "./interrupt.ts";
 import { isLiveTerminal } from "./output/live/area.ts";
 import { isVerbose, printJson } from "./output/output.ts";
@@ -29,8 +29,7 @@ export async function execute(
   input: PlanInput,
   store: string,
   print?: (run: StoredRun) => void,
-  shrinks = false,
-  unplanted?: string,
+  options: Pick<Following, "shrinks" | "unplanted" | "keep"> = {},
 ): Promise<StoredRun> {
   holdReports();
   const status = new Status();
@@ -42,9 +41,8 @@ export async function execute(
   let ticker: NodeJS.Timeout | undefined;
   try {
     const run = await runAndStore(input, project(), store, {
+      ...options,
       cutoff,
-      shrinks,
-      unplanted,
       announce(run) {
         status.clear();
         endList();

@@ -12,14 +12,14 @@ const OF_RESULTS = "page open json";
 
 /** The flags that most people need, of the commands that have too many to list, in the order of the help. */
 const MAIN_FLAGS: { readonly [command: string]: string } = {
-  run: `workload faults nodes duration plan bug ${OF_TRIALS} ${OF_RESULTS} verbose`,
+  run: `workload faults nodes duration plan bug keep ${OF_TRIALS} ${OF_RESULTS} verbose`,
   sweep: `workload faults nodes duration plan no-swarm keep-going jobs ${OF_TRIALS} ${OF_RESULTS}`,
   explore: `workload faults keep-going jobs ${OF_TRIALS} ${OF_RESULTS}`,
   hunt: `workload faults keep-going jobs blind ${OF_TRIALS} ${OF_RESULTS}`,
   suite: `jobs resume store ${OF_TRIALS} ${OF_RESULTS}`,
   tune: `margin confirm jobs ${OF_TRIALS} ${OF_RESULTS}`,
   zoo: `blind require jobs ${OF_TRIALS} ${OF_RESULTS}`,
-  repro: `save only system place seed trials budget no-hunt set inspect ${OF_RESULTS} verbose`,
+  repro: `save only keep system place seed trials budget no-hunt set inspect ${OF_RESULTS} verbose`,
   replay: "inspect step at coverage system allow json",
   shrink: `shrink-budget system allow store verbose ${OF_RESULTS}`,
   check: `workload model consistency budget system ${OF_RESULTS}`,

@@ -45,6 +45,7 @@ const GROUPS: { readonly [heading: string]: Loaders } = {
   },
   "Reproduce a failure": {
     repro: async () => (await import("./commands/run/repro.ts")).reproCommand(),
+    up: async () => (await import("./commands/run/up.ts")).upCommand(),
     bisect: async () => (await import("./commands/run/bisect.ts")).bisectCommand(),
     replay: async () => (await import("./commands/run/replay.ts")).replayCommand(),
     shrink: async () => (await import("./commands/run/shrink.ts")).shrinkCommand(),
@@ -70,6 +71,8 @@ const GROUPS: { readonly [heading: string]: Loaders } = {
 /** Commands that never run a project's code, and those that are about the built-in store alone. */
 const WITHOUT_CODE = ["accept", "save", "init", "compare", "compat", "export", "preflight", "kv"];
 const BUILT_IN = ["demo", "repro"];
+/** The commands for a cluster that is up need no project, so `up` opens it only to start a cluster. */
+const OPENING_ITSELF = ["up"];
 
 /**
  * What a terminal shows while the command of these words has nothing more exact to say. A node of the built-in store
@@ -107,7 +110,7 @@ export async function programFor([first = ""]: readonly string[]): Promise<Comma
 
 /** Makes a command open the project before its action, if it needs one. */
 async function withProject(command: Command): Promise<Command> {
-  if (WITHOUT_CODE.includes(command.name())) return command;
+  if ([...WITHOUT_CODE, ...OPENING_ITSELF].includes(command.name())) return command;
   const { ignoreProject, openProject } = await import("./project.ts");
   if (BUILT_IN.includes(command.name())) return command.hook("preAction", ignoreProject);
   if (command.commands.length === 0) command.addOption(configOption());

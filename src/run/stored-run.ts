@@ -67,7 +67,7 @@ export async function runInMemory(
   input: PlanInput,
   registry: Registry,
   record: (event: Op) => void = () => {},
-  limits: Pick<Sink, "signal" | "cutoff" | "isEnough" | "replayed" | "onStage"> = {},
+  limits: Pick<Sink, "signal" | "cutoff" | "isEnough" | "replayed" | "onStage" | "keep" | "keepsFaults"> = {},
 ): Promise<Run> {
   return runMasked(await freshTest(resolveAll(input, registry)), { ...limits, record, messages: false });
 }
@@ -100,7 +100,7 @@ export function runAndStoreIf(
   project: Project,
   store: string,
   wanted: (run: Run, directory: RunDirectory) => boolean,
-  options: Pick<Following, "cutoff" | "messages" | "onDirectory" | "campaign"> = {},
+  options: Pick<Following, "cutoff" | "messages" | "onDirectory" | "campaign" | "keep"> = {},
 ): Promise<StoredRun | undefined> {
   return runInto(input, project, store, { wanted, ...options });
 }
@@ -125,9 +125,10 @@ export async function storeCallSites(
   });
 }
 
-interface Following {
+export interface Following {
   /** Cuts the run short. The run is then checked and stored as far as it has come. */
   readonly cutoff?: Cutoff | undefined;
+  readonly keep?: Sink["keep"];
   /** The directory of the campaign that makes the run. */
   readonly campaign?: string | undefined;
   /** The name of the scenario whose bug an attached cluster cannot get. */
@@ -194,6 +195,7 @@ async function runInto(
     messages: following.messages ?? true,
     signal,
     cutoff,
+    keep: following.keep,
     ...(hasRoom && !isDiskFull(directory.path) && { remains: directory.file("members") }),
   };
   try {

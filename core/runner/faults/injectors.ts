@@ -28,8 +28,12 @@ export class Injectors {
   constructor(faults: readonly Fault[], open: (fault: Fault) => Injector, hasExactCalls = false) {
     this.#hasExactCalls = hasExactCalls;
     this.#open = open;
-    for (const fault of faults)
-      this.#opened.set(fault.name, { fault, injectors: new Map([[0, open(fault)]]), starts: 0, failures: 0 });
+    for (const fault of faults) this.add(fault);
+  }
+
+  add(fault: Fault): void {
+    const injectors = new Map([[0, this.#open(fault)]]);
+    this.#opened.set(fault.name, { fault, injectors, starts: 0, failures: 0 });
   }
 
   get all(): Injector[] {

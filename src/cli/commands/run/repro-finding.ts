@@ -39,6 +39,7 @@ import { painted } from "../../output/terminal.ts";
 import { printFitted } from "../../output/verdict.ts";
 import { context, openProject, project } from "../../project.ts";
 import { confirmFaults } from "./attach.ts";
+import { keepAgain, keeperOf } from "./keep.ts";
 import {
   allowanceOf,
   evidenceBlocks,
@@ -68,6 +69,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   const located = await locatedBy(name, command);
   const { record, given } = located;
   const place = given.place ?? record.backend;
+  const keeper = keeperOf(command, { place });
   const otherCluster = place === record.backend ? whyOtherCluster(record, project()) : undefined;
   const isElsewhere = place !== record.backend || otherCluster !== undefined;
   const { trials = isElsewhere ? ELSEWHERE_TRIALS : undefined, ...rest } = allowanceOf(command);
@@ -86,13 +88,13 @@ export async function reproduceFinding(name: string, command: Command): Promise<
         finished = run;
         return run.result.validity === "invalid";
       },
-      { cutoff },
+      { cutoff, keep: keeper },
     );
     stored = failed ?? stored;
     return finished as Run;
   };
   const runReal = async (plan: PlanInput): Promise<StoredRun> => {
-    const run = await runAndStore(plan, project(), store, { cutoff });
+    const run = await runAndStore(plan, project(), store, { cutoff, keep: keeper });
     if (run.result.validity === "invalid") stored = run;
     return run;
   };
@@ -144,6 +146,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     suite: located.suite,
     report: shown?.report,
   });
+  if (failing) keepAgain(failing);
   return exitCodeOf(presence);
 }
 

@@ -34,6 +34,7 @@ import { painted } from "../../output/terminal.ts";
 import { printFitted } from "../../output/verdict.ts";
 import { context, gate, openProject, project } from "../../project.ts";
 import { confirmFaults } from "./attach.ts";
+import { keeperOf } from "./keep.ts";
 import { debuggingFlagOf, printReplay } from "./replay.ts";
 import {
   allowanceOf,
@@ -73,6 +74,7 @@ export async function reproduceRun(path: string, command: Command): Promise<void
   await openProject(command);
   const { trials, budget, only, jobs, seed, store } = command.opts();
   const stored = planOfStored(path);
+  const keep = keeperOf(command, stored);
   const isQuestion = isDeterministic(stored) && seed === undefined && debuggingFlagOf(command) === undefined;
   const failed = isQuestion ? failureIn(path) : undefined;
   const limits = failed ? {} : { "--trials": trials, "--budget": budget, "--jobs": jobs };
@@ -83,7 +85,7 @@ export async function reproduceRun(path: string, command: Command): Promise<void
   const { budget: _, ...flags } = command.opts<PlanFlags>();
   const input = planInput({ ...flags, plan: path }, context(), stored);
   await confirmFaults([input], project());
-  const run = await execute(input, store, printResult);
+  const run = await execute(input, store, printResult, { keep });
   process.exitCode = exitCode(run.result);
   const mayBeFixed = failed !== undefined && isDeterministic(run.plan) && run.result.validity === "valid";
   await printReport(run);

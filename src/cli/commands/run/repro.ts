@@ -58,6 +58,7 @@ import { printFitted } from "../../output/verdict.ts";
 import { context, openProject, project } from "../../project.ts";
 import { printItems } from "../project/list.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
+import { addKeepOption, keepAgain, keeperOf } from "./keep.ts";
 import { addDebuggingOptions } from "./replay.ts";
 import { forAttachedCluster, refusalOfBuiltin } from "./repro-attached.ts";
 import { isFindingId, reproduceFinding } from "./repro-finding.ts";
@@ -95,6 +96,8 @@ as a file. A built-in scenario runs twice: with the bug, and with the fix.
 Examples:
   npx faultline repro                 list the built-in scenarios
   npx faultline repro split-brain     show split brain, and then the same test with its fix
+  npx faultline repro split-brain --place docker --keep
+                                      then keep its containers up, with both leaders
   npx faultline repro latest          repeat the newest run
   npx faultline repro report.html     repeat the run in a report that somebody sent you
   npx faultline repro F-3fa9c1        test whether this finding is still in your code
@@ -117,7 +120,7 @@ export function reproCommand(): Command {
     set: "",
     place: "",
   });
-  addDebuggingOptions(addVerboseOption(command));
+  addKeepOption(addDebuggingOptions(addVerboseOption(command)));
   return addAttachOptions(addPageOptions(addJsonOption(addHostOptions(command))))
     .description("reproduce a failure, or check whether your change has fixed it")
     .addArgument(
@@ -192,6 +195,7 @@ async function reproduce(name: string, command: Command): Promise<number> {
   const having = named.filter((each) => only === undefined || formsOf(each).includes(only));
   // All are checked before the first one runs.
   const all = (having.length > 0 ? having : named).map((scenario) => prepared(scenario, command));
+  for (const { plan } of all.flatMap(({ plans }) => plans)) keeperOf(command, plan);
   for (const warning of warnings) context().warn(warning);
   await confirmFaults(
     all.flatMap(({ plans }) => plans.map(({ plan }) => plan)),
@@ -226,7 +230,8 @@ async function reproduce(name: string, command: Command): Promise<number> {
     for (const each of shown)
       if (example === undefined || interestOf(each) > interestOf(example)) example = each;
   }
-  const { run } = example as Shown;
+  const { run, plan } = example as Shown;
+  if (run.result.validity === "invalid") keepAgain(plan);
   run.directory.pointLatest(store);
   if (isFolder) printFolder(results);
   await printReport(run);
@@ -299,7 +304,7 @@ async function runAndKeep(
     else stderr.write(`${attempt()}\n`);
     if (!storesAll) return executeInMemory(each, store);
     const unplanted = scenario.isUnplanted && basename(scenario.name);
-    const stored = await execute(each, store, undefined, false, unplanted);
+    const stored = await execute(each, store, undefined, { unplanted });
     attempts.push({ number: earlier + 1, run: stored, code: departure(scenario, form, stored) });
     return stored;
   };

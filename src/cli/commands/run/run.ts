@@ -19,6 +19,7 @@ import { printLines } from "../../output/summary.ts";
 import { context, project } from "../../project.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { coverageOption, printCoverage } from "./debugging.ts";
+import { addKeepOption, keeperOf } from "./keep.ts";
 import {
   budgetOf,
   crossCheckJson,
@@ -44,7 +45,7 @@ export function runCommand(): Command {
     "run one test: start a cluster, inject faults, and check what the clients saw",
   );
   addAttachOptions(addPlanOptions(addTrialOptions(command, OF_ONE_RUN)));
-  return addPageOptions(addJsonOption(addVerboseOption(command)))
+  return addPageOptions(addKeepOption(addJsonOption(addVerboseOption(command))))
     .addOption(
       refusedOption(
         "--trials <count>",
@@ -58,14 +59,16 @@ export function runCommand(): Command {
     .action(async (flags: PlanFlags & ShrinkFlags & { readonly coverage?: boolean }) => {
       const asked = planInput(flags, context());
       const input = { ...asked, seed: withDefaults(asked, project()).seed ?? randomInt(1_000_000_000) };
+      const keep = keeperOf(command, input);
       await confirmFaults([input], project());
       const print = (run: StoredRun): void => {
         const isShrunkNext = willShrink(run, flags);
         printResult(run, { isExplainedLater: isShrunkNext, isShrunkNext });
       };
-      const executed = await execute(input, flags.store, print, budgetOf(flags) > 0);
+      const executed = await execute(input, flags.store, print, { shrinks: budgetOf(flags) > 0, keep });
       if (flags.coverage) printCoverage(executed.coverage, executed.result);
-      const reduced = await reduceFailure(executed, flags);
+      // A kept cluster would go on changing while the failure is shrunk.
+      const reduced = keep ? {} : await reduceFailure(executed, flags);
       const { shrunk } = reduced;
       if (executed.result.validity === "invalid") {
         const { recordFailure } = await import("../../../findings/of-run.ts");

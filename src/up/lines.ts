@@ -1,0 +1,120 @@
+/** What is printed about a cluster that is up. */
+import { quote } from "shlex";
+import { servicesOf } from "../../cluster/services/services.ts";
+import { type FaultSpan, fields } from "../../core/history/fault-spans.ts";
+import type { Json, NodeId } from "../../core/history/op.ts";
+import type { HeldCluster, NodeState } from "../../core/runner/held.ts";
+import { inline } from "../../core/script/steps.ts";
+import { faultLabel } from "../../reports/explain/fault-effects.ts";
+import { counted, listed } from "../../reports/html/format.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
+import { builtins } from "../registry.ts";
+
+const LABEL = 10;
+/** The fields of evidence that a fault's label has already. */
+const IN_LABEL = ["nodes", "cut", "sides", "shape", "target", "round", "instant", "effect", "needs", "hits"];
+
+type States = ReadonlyMap<NodeId, NodeState>;
+
+export function labelled(label: string, ...texts: readonly string[]): string[] {
+  return texts.map((text, i) => `  ${(i === 0 ? label : "").padEnd(LABEL - 2)}  ${text}`);
+}
+
+export function evidenceLines(
+  label: string,
+  span: FaultSpan,
+  evidence: Json,
+  nodes: readonly NodeId[],
+): string[] {
+  const shown = Object.entries(fields(evidence)).filter(([field]) => !IN_LABEL.includes(field));
+  const text = shown.map(([field, value]) => `${field}: ${inline(value)}`).join(", ");
+  return [...labelled(label, faultLabel(span, nodes)), ...(text === "" ? [] : labelled("Evidence", text))];
+}
+
+/** Who leads now, after an action. */
+export async function stateLines(held: HeldCluster): Promise<string[]> {
+  const states = await held.states();
+  const leaders = leadersIn(states);
+  const away = [...states].filter(([, state]) => ["paused", "down", "removed"].includes(state));
+  const words = leaders.length > 1 ? `${listed(leaders)} each say that they lead` : leaders[0];
+  return labelled(
+    "Leader",
+    [words ?? "no node is known to lead", ...away.map(([node, state]) => `${node} is ${state}`)].join("; "),
+  );
+}
+
+export async function statusLines(held: HeldCluster, given?: States): Promise<string[]> {
+  const { nodes, exposed, faultsInForce } = held;
+  const states = given ?? (await held.states());
+  const [names, urls] = [[...nodes, " ".repeat(LABEL - 2)], [...exposed.urls.values()]].map((texts) =>
+    Math.max(0, ...texts.map(({ length }) => length)),
+  ) as [number, number];
+  const faults = faultsInForce.map((span) => faultLabel(span, nodes));
+  return [
+    ...nodes.map(
+      (node) =>
+        `  ${node.padEnd(names)}  ${(exposed.urls.get(node) ?? "").padEnd(urls)}  ${states.get(node)}`,
+    ),
+    ...labelled("Faults", ...(faults.length > 0 ? faults : ["none"])),
+    ...labelled("Logs", exposed.logs),
+  ];
+}
+
+/** The first screen. Its lines to `paste` must not be broken. */
+export async function bannerOf(
+  held: HeldCluster,
+  system: SystemDefinition,
+): Promise<{ readonly title: string; readonly lines: string[]; readonly paste: string[] }> {
+  const { plan, nodes } = held;
+  const states = await held.states();
+  const where = { docker: "in containers", processes: "as processes" }[plan.place] ?? `on ${plan.place}`;
+  const bug = plan.bug === "" ? "" : `, with the bug ${plan.bug}`;
+  return {
+    title: `${plan.system} on ${counted(nodes.length, "node")} ${where}${bug}, until Ctrl-C`,
+    lines: [
+      ...(await statusLines(held, states)),
+      ...labelled(
+        "Commands",
+        `partition leader, kill ${nodes.at(-1)}, heal, status, logs ${nodes[0]}, help, down`,
+        "type them here, or in this folder after npx faultline up",
+      ),
+    ],
+    paste: pasteLines(held, system, leadersIn(states)),
+  };
+}
+
+function leadersIn(states: States): NodeId[] {
+  return [...states].flatMap(([node, state]) => (state === "leader" ? node : []));
+}
+
+/** Nodes that speak TLS get no lines, since a client would need their certificates. */
+function pasteLines(
+  { plan, exposed }: HeldCluster,
+  system: SystemDefinition,
+  leaders: readonly NodeId[],
+): string[] {
+  const urlOf = (node: NodeId): string => exposed.urls.get(node) ?? "";
+  const etcdctl = (nodes: readonly NodeId[], words: string): string =>
+    `etcdctl --endpoints=${nodes.map((node) => new URL(urlOf(node)).host).join(",")} ${words}`;
+  return servicesOf(system, plan).flatMap(({ definition, nodes }) => {
+    const [first] = nodes;
+    if (first === undefined || !urlOf(first).startsWith("http://")) return [];
+    if (Object(definition).clients?.etcd === undefined)
+      return builtins.systems.some(({ name }) => name === definition.name)
+        ? []
+        : `curl -i ${quote(urlOf(first))}`;
+    const rivals = nodes.filter((node) => leaders.includes(node));
+    const uses =
+      rivals.length > 1
+        ? [
+            ...rivals.map((node) => etcdctl([node], `put greeting hello-from-${node}`)),
+            ...rivals.map((node) => etcdctl([node], "get greeting")),
+          ]
+        : [etcdctl(nodes, "put greeting hello")];
+    return [
+      etcdctl(nodes, "endpoint status -w table"),
+      ...uses,
+      `curl ${urlOf(first)}/v3/kv/range -d '{"key":"${btoa("greeting")}"}'`,
+    ];
+  });
+}
