@@ -20,7 +20,14 @@ import { rosterOf } from "./members.ts";
 import { OngoingRun } from "./ongoing-run.ts";
 import { asTask, RunTasks } from "./tasks.ts";
 
-export type NodeState = "leader" | "follower" | "running" | "paused" | "down" | "removed";
+type NodeState = "leader" | "follower" | "running" | "paused" | "down" | "removed";
+
+export interface Roles {
+  /** The nodes that say that they lead, the newest term first. */
+  readonly leaders: readonly NodeId[];
+  /** While no node leads, none is a follower. */
+  readonly states: ReadonlyMap<NodeId, NodeState>;
+}
 
 /** The plan without its script, its schedule and its target. */
 export function withoutPlay({ target: _, ...plan }: Plan): Plan {
@@ -142,8 +149,7 @@ export class HeldCluster {
     });
   }
 
-  /** A leader is a node that says so. While no node leads, none is a follower. */
-  async states(): Promise<Map<NodeId, NodeState>> {
+  async roles(): Promise<Roles> {
     const { cluster } = this.#run;
     if (this.#infersLeader && this.#round === 0) await this.awaitLeader();
     const leaders = await cluster.leaders();
@@ -155,7 +161,8 @@ export class HeldCluster {
       const peers = cluster.services?.find(({ nodes }) => nodes.includes(node))?.nodes ?? cluster.nodes;
       return peers.some((peer) => leaders.includes(peer)) ? "follower" : "running";
     };
-    return new Map(cluster.nodes.map((node) => [node, stateOf(node)]));
+    const states = new Map(cluster.nodes.map((node) => [node, stateOf(node)]));
+    return { leaders: leaders.filter((node) => states.get(node) === "leader"), states };
   }
 
   async close(): Promise<void> {

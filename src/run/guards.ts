@@ -16,7 +16,7 @@ import {
   suggestion,
 } from "../../core/plan.ts";
 import { restartsByPowerLoss } from "../../core/script/play.ts";
-import { CONDITIONS } from "../../core/script/steps.ts";
+import { CONDITIONS, ROLES } from "../../core/script/steps.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { serviceForms } from "../../nemesis/dependency/store.ts";
 import { formsWithoutMembers } from "../../nemesis/disk/storage.ts";
@@ -47,7 +47,7 @@ export function requireFaults(chosen: readonly FaultRow[], plan: Plan, table: Fa
     throw new UsageError(`a restart with power: true is a power loss, and ${lackOfPower}`);
   requireTarget(plan, nodes, services);
   requireSteps({ ...plan, faults: chosen.map(({ name }) => name) }, table, (target) =>
-    requireTarget({ ...plan, target }, nodes, services),
+    requireTarget({ ...plan, target }, nodes, services, ROLES),
   );
   if (plan.script !== undefined)
     requireScript(plan.script, { ...plan, faults: chosen.map(({ name }) => name) });
@@ -87,9 +87,10 @@ function requireTarget(
   { target, regions }: Plan,
   nodes: readonly NodeId[],
   services: readonly ServiceNodes[],
+  roles: readonly string[] = [],
 ): void {
   if (target === undefined || serviceTargets(services).includes(target)) return;
-  const own = [...services.map(({ name }) => name), ...nodes, ...(regions?.nodes ?? [])];
+  const own = [...services.map(({ name }) => name), ...nodes, ...(regions?.nodes ?? []), ...roles];
   const names = [...targets, ...partitionShapes, ...(services.length > 0 ? [ZONE] : []), ...own].map(
     (name) => ({ name }),
   );

@@ -106,7 +106,7 @@ export class Commands {
     const names = [...new Set(held.faultsInForce.map(({ fault }) => fault))];
     if (name !== "all" && !names.includes(name))
       throw new UsageError(
-        `heal: no fault ${name} is in force; write ${["heal", ...names.map((each) => `heal ${each}`)].join(", or ")}`,
+        `heal: no fault ${name} is in force; ${names.length > 0 ? `name ${names.join(" or ")}, or none` : "there is nothing to heal"}`,
       );
     const healed = await held.heal(name);
     print(healed.flatMap((span) => evidenceLines("Healed", span, span.healed, held.nodes)));

@@ -3,18 +3,16 @@ import { quote } from "shlex";
 import { servicesOf } from "../../cluster/services/services.ts";
 import { type FaultSpan, fields } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import type { HeldCluster, NodeState } from "../../core/runner/held.ts";
+import type { HeldCluster, Roles } from "../../core/runner/held.ts";
 import { inline } from "../../core/script/steps.ts";
 import { faultLabel } from "../../reports/explain/fault-effects.ts";
-import { counted, listed } from "../../reports/html/format.ts";
+import { counted } from "../../reports/html/format.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { builtins } from "../registry.ts";
 
 const LABEL = 10;
 /** The fields of evidence that a fault's label has already. */
 const IN_LABEL = ["nodes", "cut", "sides", "shape", "target", "round", "instant", "effect", "needs", "hits"];
-
-type States = ReadonlyMap<NodeId, NodeState>;
 
 export function labelled(label: string, ...texts: readonly string[]): string[] {
   return texts.map((text, i) => `  ${(i === 0 ? label : "").padEnd(LABEL - 2)}  ${text}`);
@@ -33,19 +31,19 @@ export function evidenceLines(
 
 /** Who leads now, after an action. */
 export async function stateLines(held: HeldCluster): Promise<string[]> {
-  const states = await held.states();
-  const leaders = leadersIn(states);
+  const { leaders, states } = await held.roles();
+  const [leader = "no node is known to lead", ...others] = leaders;
   const away = [...states].filter(([, state]) => ["paused", "down", "removed"].includes(state));
-  const words = leaders.length > 1 ? `${listed(leaders)} each say that they lead` : leaders[0];
-  return labelled(
-    "Leader",
-    [words ?? "no node is known to lead", ...away.map(([node, state]) => `${node} is ${state}`)].join("; "),
-  );
+  const notes = [
+    ...others.map((node) => `${node} also says that it leads`),
+    ...away.map(([node, state]) => `${node} is ${state}`),
+  ];
+  return labelled("Leader", [leader, ...notes].join("; "));
 }
 
-export async function statusLines(held: HeldCluster, given?: States): Promise<string[]> {
+export async function statusLines(held: HeldCluster, roles?: Roles): Promise<string[]> {
   const { nodes, exposed, faultsInForce } = held;
-  const states = given ?? (await held.states());
+  const { states } = roles ?? (await held.roles());
   const [names, urls] = [[...nodes, " ".repeat(LABEL - 2)], [...exposed.urls.values()]].map((texts) =>
     Math.max(0, ...texts.map(({ length }) => length)),
   ) as [number, number];
@@ -66,25 +64,21 @@ export async function bannerOf(
   system: SystemDefinition,
 ): Promise<{ readonly title: string; readonly lines: string[]; readonly paste: string[] }> {
   const { plan, nodes } = held;
-  const states = await held.states();
+  const roles = await held.roles();
   const where = { docker: "in containers", processes: "as processes" }[plan.place] ?? `on ${plan.place}`;
   const bug = plan.bug === "" ? "" : `, with the bug ${plan.bug}`;
   return {
     title: `${plan.system} on ${counted(nodes.length, "node")} ${where}${bug}, until Ctrl-C`,
     lines: [
-      ...(await statusLines(held, states)),
+      ...(await statusLines(held, roles)),
       ...labelled(
         "Commands",
         `partition leader, kill ${nodes.at(-1)}, heal, status, logs ${nodes[0]}, help, down`,
         "type them here, or in this folder after npx faultline up",
       ),
     ],
-    paste: pasteLines(held, system, leadersIn(states)),
+    paste: pasteLines(held, system, roles.leaders),
   };
-}
-
-function leadersIn(states: States): NodeId[] {
-  return [...states].flatMap(([node, state]) => (state === "leader" ? node : []));
 }
 
 /** Nodes that speak TLS get no lines, since a client would need their certificates. */
@@ -114,7 +108,7 @@ function pasteLines(
     return [
       etcdctl(nodes, "endpoint status -w table"),
       ...uses,
-      `curl ${urlOf(first)}/v3/kv/range -d '{"key":"${btoa("greeting")}"}'`,
+      `curl -sS ${urlOf(first)}/v3/kv/range -d '{"key":"${btoa("greeting")}"}'`,
     ];
   });
 }

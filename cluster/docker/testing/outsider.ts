@@ -2,11 +2,10 @@
  * The command line of a user without root who has nothing but the daemon's socket, as with a daemon in a virtual
  * machine: no shared network, processes or files. Making such a user needs root.
  */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { V8_FLAGS } from "../../../src/cli/testing/main.ts";
 import { readProc, signal, treeOf } from "../../proc.ts";
@@ -34,8 +33,16 @@ exit \${status-0}`;
 export interface Outsider {
   /** Resolves when all its processes have ended. */
   readonly ended: Promise<{ readonly status: number; readonly output: string }>;
-  /** Sends SIGKILL to the command. */
-  kill(): void;
+  /** What the command has printed so far. */
+  readonly output: string;
+  /** Of the command; undefined unless it runs. */
+  readonly pid: number | undefined;
+  /** Sends a signal to the command, SIGKILL by default. */
+  kill(name?: NodeJS.Signals): void;
+  /** Writes a line to the command's standard input. */
+  type(line: string): void;
+  /** Runs a line of the shell as that user, beside the command. `npx faultline` works in it. */
+  beside(line: string): { readonly status: number | null; readonly output: string };
 }
 
 export function daemonSocket(): string {
@@ -52,17 +59,36 @@ export function outsider(line: string, home: string, socket: string = daemonSock
   const apart = ["--net", "--uts", "--ipc", "--pid", "--kill-child", "--mount-proc"];
   const words = [root, home, process.execPath, socket, ...V8_FLAGS, MAIN, ...line.split(" ")];
   const child = spawn("unshare", [...apart, "sh", "-c", SCRIPT, "sh", ...words], {
-    stdio: ["ignore", "pipe", "inherit"],
+    stdio: ["pipe", "pipe", "inherit"],
   });
   const isCommand = (line: string): boolean => line.startsWith("/mnt/node") && line.includes(MAIN);
+  const pids = (): number[] =>
+    treeOf(child.pid as number).filter((pid) => isCommand(readProc(pid, "cmdline")));
+  let output = "";
+  child.stdout.setEncoding("utf8").on("data", (text) => {
+    output += text;
+  });
   return {
-    ended: Promise.all([once(child, "exit"), text(child.stdout)]).then(([[status], output]) => ({
-      status,
-      output,
-    })),
-    kill() {
-      for (const pid of treeOf(child.pid as number))
-        if (isCommand(readProc(pid, "cmdline"))) signal(pid, "SIGKILL");
+    ended: once(child, "close").then(([status]) => ({ status, output })),
+    get output() {
+      return output;
+    },
+    get pid() {
+      return pids()[0];
+    },
+    kill(name = "SIGKILL") {
+      for (const pid of pids()) signal(pid, name);
+    },
+    type: (line) => void child.stdin.write(`${line}\n`),
+    beside(line) {
+      const script = `exec 2>&1; cd; npx() { shift; /mnt/node ${MAIN} "$@"; }; ${line}`;
+      const user = [`--setuid=${NOBODY}`, `--setgid=${NOBODY}`];
+      const { status, stdout } = spawnSync(
+        "nsenter",
+        [`--target=${pids()[0]}`, "--net", "--mount", "--pid", ...user, "sh", "-c", script],
+        { encoding: "utf8", env: { PATH: "/usr/bin:/bin", HOME: "/mnt/home", NO_COLOR: "1" } },
+      );
+      return { status, output: stdout };
     },
   };
 }

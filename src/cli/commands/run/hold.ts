@@ -32,9 +32,11 @@ export async function requireNoCluster(): Promise<void> {
 
 export async function startAndHold(command: Command, flags: PlanFlags): Promise<void> {
   const { place = "docker", faults = "none" } = flags;
+  requireHoldable("up", place);
   await requireNoCluster();
   await openProject(command);
   const input = planInput({ ...command.opts(), place, faults }, context());
+  // `--set` may name a backend too.
   requireHoldable("up", input.place);
   await hold(await startCluster(input, project(), deferSignals()));
 }
@@ -76,6 +78,7 @@ export async function hold(held: HeldCluster): Promise<void> {
     if (stdin.isTTY && stdout.isTTY) write("");
     await held.close();
   }
+  stdout.write(`${styleText("bold", "DOWN")}  the cluster is removed\n`);
   await deferredSignal();
 }
 

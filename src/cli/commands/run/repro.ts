@@ -96,8 +96,6 @@ as a file. A built-in scenario runs twice: with the bug, and with the fix.
 Examples:
   npx faultline repro                 list the built-in scenarios
   npx faultline repro split-brain     show split brain, and then the same test with its fix
-  npx faultline repro split-brain --place docker --keep
-                                      then keep its containers up, with both leaders
   npx faultline repro latest          repeat the newest run
   npx faultline repro report.html     repeat the run in a report that somebody sent you
   npx faultline repro F-3fa9c1        test whether this finding is still in your code
