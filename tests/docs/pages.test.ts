@@ -59,7 +59,7 @@ describe("a test runs every code block of", () => {
       return [path, `examples/${folder}`, ...starter].some(isMentioned);
     }
     // testing/examples.ts writes such a block as a file.
-    if (/^[\w-]+\.\w+$/.test(label)) return others.some((body) => body.includes(label));
+    if (/^[\w-]+(\.\w+)+$/.test(label)) return others.some((body) => body.includes(label));
     return label !== "" && isMentioned(`/^${info}$/`);
   }
 

@@ -58,6 +58,7 @@ export const PAGES: readonly Page[] = [
     sources: [
       "workloads/defined/define.ts",
       "workloads/defined/definition.ts",
+      "workloads/defined/kv/",
       "workloads/defined/",
       "checkers/properties/",
       "core/plan/case.ts",

@@ -61,7 +61,7 @@ function examples(page: string): Example[] {
 
 /** Gives a directory the files that a page shows. */
 function furnish(page: string, home: string): void {
-  const named = blocks(read(page), /^(?!diff )\w+ [\w-]+\.\w+$/);
+  const named = blocks(read(page), /^(?!diff )\w+ [\w-]+(\.\w+)+$/);
   const files = Object.fromEntries(named.map(({ info, body }) => [info.replace(/^\w+ /, ""), body]));
   for (const [name, body] of Object.entries(files)) writeFileSync(join(home, name), body);
   if (blocks(read(page), /^diff \S+\.\w+ ./).length > 0)
@@ -137,6 +137,11 @@ function testPage(page: string, counts?: Counts): void {
     if (command.startsWith("npm install ")) {
       for (const name of command.split(" ").slice(2))
         symlinkSync(join(root, "node_modules", name), join(home, "node_modules", name));
+      return;
+    }
+    if (command.startsWith("npx vitest ")) {
+      const tests = node([join(home, "node_modules/vitest/vitest.mjs"), ...command.split(" ").slice(2)], cwd);
+      expect(tests.status, tests.stdout + tests.stderr).toBe(exit);
       return;
     }
     const words = (command.match(/'[^']*'|\S+/g) ?? []).map((word) =>

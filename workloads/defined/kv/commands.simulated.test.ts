@@ -4,6 +4,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { read } from "../../../tests/docs/testing/pages.ts";
 import { faultline } from "../../../tests/testing/command-line.ts";
 import { install, TSC } from "../../../tests/testing/installation.ts";
 
@@ -30,6 +31,7 @@ it("has at most 15 lines and one import, and passes the strict type checker with
   const text = readFileSync(join(home, "counter.ts"), "utf8");
   expect(text.trimEnd().split("\n").length).toBeLessThanOrEqual(15);
   expect(text.match(/\bimport\b|\bas\b|\bany\b|!|@ts-|.{111}/g)).toEqual(["import"]);
+  expect(read("docs/guides/own-test.md")).toContain(text);
   const flags = "--noEmit --strict --noUncheckedIndexedAccess --module nodenext --types node counter.ts";
   const { status, stdout } = spawnSync(TSC, flags.split(" "), { cwd: home, encoding: "utf8" });
   expect({ status, stdout }).toEqual({ status: 0, stdout: "" });
@@ -56,7 +58,12 @@ it("is hunted", async () => {
 });
 
 it("follows a script of steps", async () => {
-  const script = [{ f: "add", expect: true }, { fault: "kill", target: "leader" }, { until: "writable" }, { f: "get" }];
+  const script = [
+    { f: "add", expect: true },
+    { fault: "kill", target: "leader" },
+    { until: "writable" },
+    { f: "get" },
+  ];
   writeFileSync(join(home, "steps.json"), JSON.stringify({ script }));
   await cli(`run ${OWN} --plan steps.json`, 0);
 });
