@@ -14,7 +14,8 @@ import { connection } from "../connection.ts";
 import { HttpError } from "../http/protocol.ts";
 import { defineWorkload } from "./define.ts";
 
-const context = { services: {}, timeout: 0, runtime: { timer: () => ({ cancel() {} }) } };
+const runtime = { timer: () => ({ cancel() {} }), clock: { monotonic: () => 0 } };
+const context = { services: {}, timeout: 0, runtime };
 const date = new Date(5);
 
 /** The verdict on `calls`, a minute apart, each with a Date as its argument; "error" for a usage error. */
