@@ -2,6 +2,7 @@
 import { quote } from "shlex";
 import { servicesOf } from "../../cluster/services/services.ts";
 import { type FaultSpan, fields } from "../../core/history/fault-spans.ts";
+import { isObject } from "../../core/history/json.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { HeldCluster, Roles } from "../../core/runner/held.ts";
 import { inline } from "../../core/script/steps.ts";
@@ -25,8 +26,15 @@ export function evidenceLines(
   nodes: readonly NodeId[],
 ): string[] {
   const shown = Object.entries(fields(evidence)).filter(([field]) => !IN_LABEL.includes(field));
-  const text = shown.map(([field, value]) => `${field}: ${inline(value)}`).join(", ");
-  return [...labelled(label, faultLabel(span, nodes)), ...(text === "" ? [] : labelled("Evidence", text))];
+  const pairs = (entries: readonly [string, Json][]): string =>
+    entries.map(([field, value]) => `${field}: ${inline(value)}`).join(", ");
+  const isByNode = ([, value]: [string, Json]): boolean =>
+    nodes.some((node) => isObject(fields(value)[node] ?? null));
+  const ofNodes = shown
+    .filter(isByNode)
+    .flatMap(([, value]) => Object.entries(fields(value)).map((each) => pairs([each])));
+  const texts = [pairs(shown.filter((each) => !isByNode(each))), ...ofNodes].filter((text) => text !== "");
+  return [...labelled(label, faultLabel(span, nodes)), ...labelled("Evidence", ...texts)];
 }
 
 /** Who leads now, after an action. */
@@ -66,6 +74,7 @@ export async function bannerOf(
   const { plan, nodes } = held;
   const roles = await held.roles();
   const where = { docker: "in containers", processes: "as processes" }[plan.place] ?? `on ${plan.place}`;
+  const example = roles.leaders.length > 0 && nodes.length > 1 ? "partition leader" : `pause ${nodes[0]}`;
   const bug = plan.bug === "" ? "" : `, with the bug ${plan.bug}`;
   return {
     title: `${plan.system} on ${counted(nodes.length, "node")} ${where}${bug}, until Ctrl-C`,
@@ -73,7 +82,7 @@ export async function bannerOf(
       ...(await statusLines(held, roles)),
       ...labelled(
         "Commands",
-        `partition leader, kill ${nodes.at(-1)}, heal, status, logs ${nodes[0]}, help, down`,
+        `${example}, kill ${nodes.at(-1)}, heal, status, logs ${nodes[0]}, help, down`,
         "type them here, or in this folder after npx faultline up",
       ),
     ],

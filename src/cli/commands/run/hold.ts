@@ -100,10 +100,10 @@ function isInBackground(): boolean {
 
 /** Resolves at the end of the input. The next line ends the following of a log. */
 async function readCommands(perform: Perform, signal: AbortSignal): Promise<void> {
-  const prompt = (): void => void (stdin.isTTY && !signal.aborted && stdout.write("> "));
+  const prompt = ({ aborted }: AbortSignal): void => void (stdin.isTTY && !aborted && stdout.write("> "));
   let last: Promise<void> = Promise.resolve();
   let typed = new AbortController();
-  prompt();
+  prompt(signal);
   for await (const line of createInterface({ input: stdin, terminal: false, signal })) {
     typed.abort();
     typed = new AbortController();
@@ -116,6 +116,6 @@ async function readCommands(perform: Perform, signal: AbortSignal): Promise<void
         ({ message }: Error) =>
           void stderr.write(`${styleText("red", "faultline:")} ${printable(message)}\n`),
       )
-      .then(prompt);
+      .then(() => prompt(caller.signal));
   }
 }
