@@ -166,7 +166,7 @@ export class Caller {
     // Drivers also emit the error of a broken connection, which would end this process without a listener.
     if (typeof methods.on === "function") methods.on("error", () => {});
     const store = new KvConnection(given);
-    const kvCalls = (rules?: KvRules): KvCalls => new KvCalls(() => store.api(), given.runtime, rules);
+    const kvCalls = (rules?: KvRules): KvCalls => new KvCalls(store, given.runtime, rules);
     return {
       kvCalls,
       context: {

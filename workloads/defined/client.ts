@@ -131,9 +131,9 @@ export class DefinedClient implements Client<Signature> {
     const { f, writes, run, where, isChecked, namesUser } = operation;
     const args = this.#run.workload.users === 1 || namesUser ? input : withoutUser(input);
     const { runtime, timeout } = this.#context;
-    const limit = f === FINAL ? FINAL_TIMEOUT : 0;
-    const deadline = runtime.clock.monotonic() + Math.round(KV_SHARE * Math.max(timeout, limit));
-    const rules = { deadline, isRead: !writes && f !== FINAL };
+    const deadline = runtime.clock.monotonic() + Math.round(KV_SHARE * timeout);
+    // The checkers know a final read that may merely be long by the operation's own timeout.
+    const rules = f === FINAL ? {} : { deadline, isRead: !writes };
     return caller.connection[writes ? "write" : "read"](
       ({ context, kvCalls }) =>
         caller.guarded(where, async () => {
@@ -145,7 +145,7 @@ export class DefinedClient implements Client<Signature> {
           // Only a check needs to know a missing result from null.
           return recordable("its result", isChecked ? result : (result ?? null), this.#run.results.meter());
         }),
-      limit,
+      f === FINAL ? FINAL_TIMEOUT : 0,
     );
   }
 

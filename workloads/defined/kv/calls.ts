@@ -2,8 +2,9 @@
 import type { Nanos } from "../../../core/history/op.ts";
 import type { Runtime, Timer } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { ApiError, type KvApi, type KvRequest, type KvResponse, type Watch } from "../../etcd/client/api.ts";
+import { ApiError, type KvRequest, type KvResponse, type Watch } from "../../etcd/client/api.ts";
 import type { WatchCreateRequest, WatchEvent } from "../../etcd/client/request.ts";
+import type { KvConnection } from "./connection.ts";
 import { KvError } from "./protocol.ts";
 
 export interface KvRules {
@@ -14,7 +15,7 @@ export interface KvRules {
 }
 
 export class KvCalls {
-  readonly #api: () => KvApi;
+  readonly #store: KvConnection;
   readonly #runtime: Runtime;
   readonly #rules: KvRules;
   /** What rejects each call that waits. */
@@ -25,8 +26,8 @@ export class KvCalls {
   /** The requests that may have changed something, those under way included. */
   #writes = 0;
 
-  constructor(api: () => KvApi, runtime: Runtime, rules: KvRules = {}) {
-    this.#api = api;
+  constructor(store: KvConnection, runtime: Runtime, rules: KvRules = {}) {
+    this.#store = store;
     this.#runtime = runtime;
     this.#rules = rules;
   }
@@ -39,7 +40,7 @@ export class KvCalls {
   send<R extends KvRequest>(method: string, request: R): Promise<KvResponse<R["kind"]>> {
     const writes = changes(request);
     return this.#inTime(method, writes, async () => {
-      const api = this.#api();
+      const api = this.#store.api();
       if (writes && this.#rules.isRead)
         throw new UsageError(`kv.${method} may change the store; declare the operation with write()`);
       if (writes) this.#writes++;
@@ -73,7 +74,7 @@ export class KvCalls {
       }
     };
     await this.#inTime("watch", false, async () => {
-      const watch = this.#api().watch(request, {
+      const watch = this.#store.api().watch(request, {
         response({ kind, events: heard, compactRevision }) {
           isCreated ||= kind === "created";
           for (const event of heard) events.push(event);
@@ -104,7 +105,7 @@ export class KvCalls {
   #inTime<T>(method: string, writes: boolean, call: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       // A late call never settles. If it were rejected at once, a loop of retries would never yield.
-      if (this.#isOver) return;
+      if (this.#isOver || this.#store.isClosed) return;
       const { deadline } = this.#rules;
       if (deadline !== undefined)
         this.#timer ??= this.#runtime.timer(Math.max(0, deadline - this.#runtime.clock.monotonic()), () => {

@@ -13,7 +13,7 @@ export interface ContextWithKv extends ClientContext {
 export class KvConnection {
   readonly #context: ContextWithKv;
   #api: KvApi | undefined;
-  #isClosed = false;
+  isClosed = false;
 
   constructor(context: ContextWithKv) {
     this.#context = context;
@@ -26,13 +26,12 @@ export class KvConnection {
       throw new UsageError(
         `kv needs etcd's API, which system ${this.#context.plan.system} lacks; use http or connect, or add ...etcdClients() to the system if it speaks that API`,
       );
-    if (this.#isClosed) throw new Error("the client was closed");
     this.#api ??= open(this.#context) as KvApi;
     return this.#api;
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.isClosed = true;
     this.#api?.close();
   }
 }
