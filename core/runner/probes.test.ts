@@ -102,3 +102,28 @@ it("takes no declared error of a node that was down for a refusal", async () => 
   });
   expect(unserved).toEqual([]);
 });
+
+it.each([
+  [0.1, true],
+  [0.8, false],
+])("a timeout is certain only if the probes of other nodes are quick (%s s)", async (seconds, certain) => {
+  let now = 0;
+  const timer = (delay: number, body: () => void) => {
+    now += delay;
+    body();
+  };
+  const { unserved } = await probeAll({
+    probes: [{ f: "write", isRead: false }],
+    nodes: NODES,
+    history: new History([]),
+    runtime: { clock: { monotonic: () => now }, timer, random: seededRandom(1) },
+    bound: 2 * SECOND,
+    timeout: SECOND,
+    async invoke(node) {
+      now += (node === "n1" ? 1 : seconds) * SECOND;
+      return node === "n1" ? { type: "info", error: "timed out" } : { type: "ok", value: 1 };
+    },
+    isOver: () => false,
+  });
+  expect(unserved).toMatchObject([{ node: "n1", certain }]);
+});

@@ -49,6 +49,8 @@ interface Pair {
   readonly earlier: readonly Operation[];
   attempts: number;
   succeeded: number;
+  /** How long each success took. */
+  readonly latencies: Nanos[];
   /** Successes that are still needed. */
   needed: number;
   failure?: Exclude<Outcome, { readonly type: "ok" }>;
@@ -75,7 +77,9 @@ export async function probeAll(probing: Probing): Promise<Probed> {
     const earlier = earlierOf(probe, history);
     // A session may take long, and the single calls have shown the state of the connections.
     const needed = hadFaults && !probe.play ? STREAK.usual : 1;
-    return nodes.map((node): Pair => ({ probe, node, earlier, attempts: 0, succeeded: 0, needed }));
+    return nodes.map(
+      (node): Pair => ({ probe, node, earlier, attempts: 0, succeeded: 0, latencies: [], needed }),
+    );
   });
   const random = runtime.random.fork("probes");
   let serial = history.events.length;
@@ -87,12 +91,14 @@ export async function probeAll(probing: Probing): Promise<Probed> {
       serial++;
       const call = { f: probe.f, value: null, ...probe.draw?.(serial, random.fork(serial)) };
       const send = (each: Call): Promise<Outcome> => probing.invoke(node, each);
+      const sent = runtime.clock.monotonic();
       const outcome = await (probe.play ? probe.play(send, () => ++serial) : send(call));
       if (outcome === undefined) {
         pair.needed = 0;
         return;
       }
       if (outcome.type === "ok") {
+        if (!probe.play) pair.latencies.push(runtime.clock.monotonic() - sent);
         if (probe.isChecked) responses.push({ f: call.f, node, input: call.value, output: outcome.value });
         continue;
       }
@@ -174,8 +180,13 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
     if (followersHold(pair, all, history)) return unserved(false);
   }
   if (isMalfunction(error.kind)) {
-    const slow = successes.filter(({ invokeTime, completeTime }) => completeTime - invokeTime > timeout / 4);
-    const mayBeSlow = error.kind === "timeout" && 2 * slow.length > successes.length;
+    // The probes may be the only successes, or faults may have kept the history's successes few.
+    const mayBeSlow =
+      error.kind === "timeout" &&
+      [
+        successes.map(({ invokeTime, completeTime }) => completeTime - invokeTime),
+        all.flatMap((other) => (other.probe === probe ? other.latencies : [])),
+      ].some((latencies) => 2 * latencies.filter((each) => each > timeout / 4).length > latencies.length);
     return unserved(succeeded === 0 && hasWorked && !mayBeSlow);
   }
   if (succeeded > 0) return undefined;
