@@ -9,6 +9,8 @@ import { type FaultSpan, faultSpans, injectedIn } from "../history/fault-spans.t
 import { type Nanos, NEMESIS, type NodeId } from "../history/op.ts";
 import type { Exposed } from "../place.ts";
 import type { Plan } from "../plan.ts";
+import { SECOND } from "../runtime/runtime.ts";
+import { wait } from "../runtime/wait.ts";
 import { NeverHeld } from "../script/cast.ts";
 import { errorOf } from "../script/damage.ts";
 import { PLAYED } from "../script/play.ts";
@@ -19,6 +21,9 @@ import { Load } from "./load.ts";
 import { rosterOf } from "./members.ts";
 import { OngoingRun } from "./ongoing-run.ts";
 import { asTask, RunTasks } from "./tasks.ts";
+
+/** A failed cluster may never recover, and a person does not wait as long as a run. */
+export const SERVICE_WAIT: Nanos = 10 * SECOND;
 
 type NodeState = "leader" | "follower" | "running" | "paused" | "down" | "removed";
 
@@ -133,12 +138,13 @@ export class HeldCluster {
     return [...healed, ...faultSpans(recording.history()).filter(isOwn)];
   }
 
-  /** How long the members take to serve. Null if they do not, and undefined if they need not. */
+  /** How long the members take to serve. Null if they do not within `SERVICE_WAIT`, and undefined if they need not. */
   async timeToServe(): Promise<Nanos | null | undefined> {
-    const { cluster, healer } = this.#run;
+    const { cluster, healer, runtime } = this.#run;
     const { members } = rosterOf(cluster);
     const allRun = members.every((node) => cluster.can.processes?.state(node) === "running");
-    return allRun && this.faultsInForce.length === 0 ? healer.timeToServe(members) : undefined;
+    if (!allRun || this.faultsInForce.length > 0) return undefined;
+    return Promise.race([healer.timeToServe(members), wait(runtime, SERVICE_WAIT).then(() => null)]);
   }
 
   /** Waits a few election timeouts for a leader among the nodes that the faults leave, if the system has leaders. */

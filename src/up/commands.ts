@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { NodeLog } from "../../cluster/real/nodes/node-log.ts";
 import type { Json } from "../../core/history/op.ts";
 import { nearNames } from "../../core/plan.ts";
-import type { HeldCluster } from "../../core/runner/held.ts";
+import { type HeldCluster, SERVICE_WAIT } from "../../core/runner/held.ts";
 import { seconds } from "../../core/runtime/runtime.ts";
 import type { Step } from "../../core/script/steps.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -113,7 +113,15 @@ export class Commands {
     if (healed.length === 0) print(labelled("Healed", "nothing, since no fault was in force"));
     const time = await held.timeToServe();
     if (time === undefined) await held.awaitLeader();
-    else print(labelled("Serving", time === null ? "not all nodes" : `all nodes, after ${seconds(time, 1)}`));
+    else
+      print(
+        labelled(
+          "Serving",
+          time === null
+            ? `not all nodes within ${seconds(SERVICE_WAIT, 0)}`
+            : `all nodes, after ${seconds(time, 1)}`,
+        ),
+      );
     print(await stateLines(held));
   }
 

@@ -141,9 +141,9 @@ it("keeps a split brain, whose sides have different values", async () => {
 });
 
 it("keeps the cluster of a failed run, and the exit code of its verdict", async () => {
-  const plan = "--bug quorum-half --nodes 4 --faults partition --target halves --timeout 0.5s --duration 2m";
+  const plan = "--bug quorum-half --nodes 4 --faults partition --target halves --timeout 0.5s -d 2m";
   const { up, left } = await started(
-    `run ${plan} --set raftkv.tickMs=50 --seed 1 --fail-fast --place processes --keep`,
+    `run ${plan} --fault-interval 5 --set raftkv.tickMs=50 --seed 1 --fail-fast --place processes --keep`,
   );
   expect(up.output).toMatch(/INVALID.*\nUP /s);
   const stored = storedFiles();
