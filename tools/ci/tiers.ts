@@ -9,7 +9,7 @@ import { type Check, DOWNLOADS, laneOf } from "./costs.ts";
 export const MAX_GATE_MINUTES = 22;
 /** For the checks of the full tier that the gate adds because they see the change. */
 const MAX_ADDED_MINUTES = 2;
-export const MAX_FULL_CPU_MINUTES = 285;
+export const MAX_FULL_CPU_MINUTES = 288;
 /** The number of shards in the nightly workflow. */
 export const SHARDS = 10;
 export const MAX_SHARD_MINUTES = 25;
