@@ -76,7 +76,9 @@ export class ArrivalQueues {
     this.#isOver = isOver;
     this.#heads = Array.from({ length: Math.min(nodes, plan.concurrency) }, (_, queue) => queue);
     this.#isRefusing = this.#heads.map(() => false);
-    this.failover = plan.clientFailover ? new Failover(this.#heads.length, this.#timeout) : undefined;
+    this.failover = plan.clientFailover
+      ? new Failover(this.#heads.length, this.#timeout, plan.faults.length > 0)
+      : undefined;
   }
 
   get arrivals(): Arrivals {

@@ -59,10 +59,13 @@ export class Failover {
   readonly retries = new Map<number, number>();
   readonly #nodes: number;
   readonly #timeout: Nanos;
+  readonly #hasFaults: boolean;
   readonly #routes = new Map<string, Route>();
   readonly #pending = new Map<Thread, Attempt>();
 
-  constructor(nodes: number, timeout: Nanos) {
+  /** Without faults, a slow node is overloaded, and further attempts would take a share of the capacity. */
+  constructor(nodes: number, timeout: Nanos, hasFaults: boolean) {
+    this.#hasFaults = hasFaults;
     this.#nodes = nodes;
     this.#timeout = timeout;
   }
@@ -154,7 +157,7 @@ export class Failover {
     const breaker = breakers[request.node] as Breaker;
     breaker.pending++;
     const patience =
-      this.#nodes > 1
+      this.#nodes > 1 && this.#hasFaults
         ? Math.max(HANGING.ofTimeout * this.#timeout, HANGING.ofLatency * latency)
         : this.#timeout;
     const attempt = { request, index, sent: time, breaker, hangsAt: time + Math.round(patience) };
