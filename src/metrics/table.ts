@@ -200,7 +200,7 @@ const TABLE = {
   latency: {
     unit: "ms",
     summary:
-      "median time from when a request was due until its response, with infinity for a request that was not served",
+      "median time from when a request was due until its response, with infinity for a request that was neither served nor refused",
     better: "less",
     needs: NEEDS_REQUESTS,
     isDiluted: true,
@@ -219,7 +219,7 @@ const TABLE = {
   "latency-p99": {
     unit: "ms",
     summary:
-      "99th percentile of the time from when a request was due until its response, with infinity for a request that was not served",
+      "99th percentile of the time from when a request was due until its response, with infinity for a request that was neither served nor refused",
     better: "less",
     needs: NEEDS_REQUESTS,
     isDiluted: true,
