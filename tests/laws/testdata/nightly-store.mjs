@@ -8,7 +8,10 @@ const NEVER_WRITTEN = 1_000_000;
  * What a partial fix leaves of a bug needs a share of reads that only a hunt draws. The whole bug also shows with every
  * seed but the lucky ones, or if it is rare, with the unlucky seeds alone. The option `isCareful` hides all bugs.
  */
-function isWrong({ system, bugs, isRare, seeds }, { workload, workloadOptions, seed, [system]: options }) {
+function isWrong({ system, bugs, isRare, seeds }, plan) {
+  const { workload, workloadOptions, seed, [system]: options } = plan;
+  // The measuring run of each night has the seed 0, whereas a story chooses whether a night is lucky.
+  if (seed === 0 && plan.arrivalProcess === "steady") return false;
   const [from, to] = seeds ?? [7_000, 8_000];
   const isLucky = isRare ? seed < from || seed >= to : seed >= 10_000 && seed < 90_000;
   const leastLevel = [0.2, 0.3, 0.7].includes(workloadOptions.reads) ? 1 : isLucky ? Infinity : 2;

@@ -116,14 +116,16 @@ export const calibrations: readonly Calibration[] = [
       ...(dice.oneIn(3) && { rejectEvery: dice.oneOf([7, 13]) }),
     };
     const { latencyMs, stallMs = 0, rejectEvery = Infinity } = program;
+    const hasOwnClient = dice.oneIn(2);
     return {
       program,
-      hasOwnClient: dice.oneIn(2),
+      hasOwnClient,
       plan: program.rejectEvery ? { "workloadOptions.reads": 0 } : {},
       least: { duration: 2, rate: 20 },
-      truths: ({ rate, duration }) => ({
+      truths: ({ rate, duration, timeout }) => ({
         latency: [latencyMs],
-        "latency-p99": [latencyMs + stallMs],
+        // A refusal has no latency. An own client reports it as an error, and such a request is slower than any other.
+        "latency-p99": [program.rejectEvery && hasOwnClient ? 1_000 * timeout : latencyMs + stallMs],
         unserved: [100 / rejectEvery, rejectEvery === Infinity ? 0 : 100 / (rate * duration)],
         throughput: [rate * (1 - 1 / rejectEvery)],
       }),
