@@ -197,7 +197,9 @@ describe("httpClient", () => {
   it("refuses what it cannot send", async () => {
     await expect(httpClient(context).get("200")).rejects.toThrow(UsageError);
     await expect(httpClient({ ...context, port: 0 }).get("/200")).rejects.toThrow("has no port");
-    await expect(httpClient({ ...context, network: {} as never }).get("/200")).rejects.toThrow("serve no HTTP");
+    await expect(httpClient({ ...context, network: {} as never }).get("/200")).rejects.toThrow(
+      "serve no HTTP",
+    );
     expect(seen).toEqual([]);
   });
 });
