@@ -44,12 +44,12 @@ export function studyFrom2(stored: Fields): Fields {
   const hadBaseline = goal === undefined && Object.keys(limits).length === 0 && stored.rated?.length > 1;
   const remarks = [
     ...(hadBaseline ? [`The stored answer is: ${stored.answer}`] : []),
-    ...(stored.rated ?? []).flatMap((each: Fields) =>
-      remarksOn(each, `With ${each.setting} on ${each.network}`),
-    ),
-    ...(stored.confirmation?.rated ?? []).flatMap((each: Fields) =>
-      remarksOn(each, `With ${each.setting} on real nodes`),
-    ),
+    ...[stored.rated ?? []]
+      .flat()
+      .flatMap((each: Fields) => remarksOn(each, `With ${each.setting} on ${each.network}`)),
+    ...[stored.confirmation?.rated ?? []]
+      .flat()
+      .flatMap((each: Fields) => remarksOn(each, `With ${each.setting} on real nodes`)),
   ];
   return {
     ...within(stored, { rated, confirmation: (confirmation) => within(confirmation, { rated }) }),
