@@ -108,6 +108,6 @@ it("the guide's Vitest file has a test for each scenario", () => {
   spawnSync(process.execPath, [...words, "--outputFile=tests.json"], { cwd: project.path() });
   expect(JSON.parse(project.read("tests.json")).testResults[0].assertionResults).toMatchObject([
     { title: "scenarios/stale-read.yaml", status: "passed" },
-    { status: "failed", failureMessages: [expect.stringMatching(/Stale read[\s\S]*report: /)] },
+    { status: "failed", failureMessages: [expect.stringMatching(/Stale read.*✗.*Seed.*Report/s)] },
   ]);
 });
