@@ -23,7 +23,7 @@ export function withoutExcused(
   return withLostHost(withHindrance(timely, hindrance, circumstances.handicap, history), trace);
 }
 
-/** The workload's checkers know only the writes of the history, so they cannot judge a store to which others have written. */
+/** The workload's checkers know only the writes of the history, so they cannot check a store to which others have written. */
 export async function withoutOutsideWrites(
   verdicts: readonly Verdict[],
   { test, booted }: OngoingRun,
