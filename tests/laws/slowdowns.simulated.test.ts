@@ -129,16 +129,22 @@ it.each(STORIES)(
     ),
 );
 
-it.each(["in memory", "in a file"].slice(0, cases({ quick: 1, long: 2 })))(
-  "twenty nights of a correct store pass, through ordinary edits and a lost store, with a config %s",
-  (config) =>
+// The p99 of such short runs needs five rounds in a checkout, so with a file only the days with an edit have a night.
+const CALENDARS = [
+  { config: "in memory", every: 1 },
+  { config: "in a file", every: 4 },
+];
+
+it.each(CALENDARS.slice(0, cases({ quick: 1, long: 2 })))(
+  "the nights of a correct store pass for twenty days, through edits and a lost store, with a config $config",
+  ({ config, every }) =>
     NightlyProject.open(async (project) => {
       const hasFile = config === "in a file";
       const maxSlowdown = { latency: 20, "latency-p99": 50 };
       const matrices = [{ name: "counter", seeds: 2, base: { workload: "counter", duration: 1 } }];
       project.writeSuite({ matrices });
       const reference = hasFile ? project.commit() : FILE;
-      for (let day = 1; day <= 20; day++) {
+      for (let day = 1; day <= 20; day += every) {
         if (day === 5) matrices[0].name = "renamed";
         if (day === 9) matrices[0].base.duration = 2;
         if (day === 13) rmSync("store", { recursive: true });
