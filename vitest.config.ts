@@ -47,6 +47,9 @@ export const THRIFTY = ["--single-threaded-gc", "--min-semi-space-size=16", OPTI
 /** Simulations make much short-lived garbage; the worker threads of the command line get the same room. */
 export const execArgv = ["--max-semi-space-size=64", OPTIMIZE_LATE];
 
+/** Tests look for sentences, so the command line breaks none unless a test asks for a width. */
+export const WHOLE_LINES = { COLUMNS: "100000" };
+
 type Globs = Record<"all" | "except" | "patching" | "mocking", string[]>;
 
 function projectsOf(tier: string, { all, except, patching, mocking }: Globs): TestProjectConfiguration[] {
@@ -82,7 +85,7 @@ export default defineConfig({
     expect: { poll: { timeout: HUNG_MS } },
     setupFiles: ["core/testing/seed.ts", "tests/stored-files.setup.ts"],
     // On macOS the temporary directory is behind a link. No test may find the machine's Docker daemon.
-    env: { TMPDIR: realpathSync(tmpdir()), DOCKER_HOST: "unix:///nowhere/docker.sock" },
+    env: { TMPDIR: realpathSync(tmpdir()), DOCKER_HOST: "unix:///nowhere/docker.sock", ...WHOLE_LINES },
     // One more than the default on two cores, which keeps one for whoever waits.
     maxWorkers: "100%",
     execArgv: [...execArgv, ...THRIFTY],

@@ -13,7 +13,7 @@ import { laneOf, parseCosts, rowOf, TABLE } from "./tools/ci/costs.ts";
 import { ciPool } from "./tools/ci/pool.ts";
 import { minutes, REAL_FILES_AT_ONCE } from "./tools/ci/tiers.ts";
 import { COMPILED, compiledModules } from "./tools/compiled-modules.ts";
-import { ANY, execArgv, THRIFTY } from "./vitest.config.ts";
+import { ANY, execArgv, THRIFTY, WHOLE_LINES } from "./vitest.config.ts";
 
 /** Needs Compose itself, at DOCKER_COMPOSE. */
 const COMPOSE = "cluster/docker/compose/oracle.simulated.test.ts";
@@ -38,6 +38,7 @@ export default defineConfig({
     testTimeout: 600_000,
     hookTimeout: 300_000,
     setupFiles: ["tests/stored-files.setup.ts"],
+    env: WHOLE_LINES,
     execArgv,
     fsModuleCache: true,
     server: { deps: { external: [COMPILED] } },

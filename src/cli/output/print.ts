@@ -27,6 +27,9 @@ import { named } from "../../../reports/names.ts";
 import { namedGuarantees, summaryOf } from "../../../reports/scope/guarantees.ts";
 import { omissionsBeside, remarksBeside, withoutStated } from "../../../reports/scope/words.ts";
 import { accountBlocks, type Block, ranked } from "../../campaign/output/half-screen.ts";
+import { indented as inset } from "../../campaign/output/layout.ts";
+import { shortAccount, shortScript } from "../../campaign/output/steps.ts";
+import type { Text } from "../../campaign/output/summary.ts";
 import { figureLines, marked } from "../../campaign/output/terminal.ts";
 import { notesFor, notesOn, type ScriptNotes, withNotes } from "../../findings/steps/script-notes.ts";
 import { signatureOf } from "../../findings/violation.ts";
@@ -51,6 +54,9 @@ const VACUOUS = "This run does not count as a pass, because it tested less than 
 
 interface Explained {
   readonly headline: string;
+  readonly story: readonly string[];
+  readonly lesser: readonly number[];
+  readonly isTable: boolean;
   readonly account: Block<string>[] | undefined;
   /** The steps beside the report's picture. A table has none. */
   readonly steps: Block<string>[];
@@ -81,6 +87,9 @@ function explain(run: RunSummary & RunParts): Explained | undefined {
       run,
       story && {
         headline: story.headline,
+        story: accountLines(story) ?? stepLines(story),
+        lesser: lesserSteps(story),
+        isTable: story.form === "table",
         account: accountOf(story),
         steps: story.form === "table" ? [] : blocksOf(stepLines(story), story),
         onlyStep: story.steps.length === 1 ? story.steps[0]?.text : undefined,
@@ -123,6 +132,19 @@ export function scriptOf(run: StoredRun & Pick<ShrunkRun, "byRoles">): string[] 
   if (isCut && steps.length > 0)
     return steps.flatMap(({ lines }) => lines.map((line) => line.replace(/^ {2}/, "")));
   return withNotes(scriptLines(run), isCut ? undefined : notesFor(plan, notes)).map(printable);
+}
+
+/** The steps that show the violation of a run: the account of a service, or the script, or else the steps of its report. */
+export function stepsOf(run: StoredRun & Pick<ShrunkRun, "byRoles">): Text[] {
+  const { notes, story = [], lesser, isTable } = explain(run) ?? {};
+  const plan = run.byRoles ?? run.plan;
+  const play = playOf(plan);
+  // The first calls of a long script would lack the one that failed.
+  const isCut = play.kind === "calls" ? play.calls.length > SHOWN_CALLS : play.kind === "load";
+  if (story.length > 0 && (isCut || (isTable && plan.services)))
+    return inset(shortAccount(story, isVerbose() ? [] : lesser));
+  const script = withNotes(scriptLines(run), isCut ? undefined : notesFor(plan, notes));
+  return inset(isVerbose() ? script : shortScript(script), "    ");
 }
 
 /** A line if the wrong result came while the run's last stage had taken nodes away, ready to print. */

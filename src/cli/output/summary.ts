@@ -3,12 +3,14 @@ import { appendFileSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { env, stdout } from "node:process";
 import { pageAt } from "../../campaign/output/files.ts";
+import { type Answer, answerLines, WIDTH } from "../../campaign/output/layout.ts";
 import { exitCodeOf, type Summary, type Text } from "../../campaign/output/summary.ts";
 import { terminalLines } from "../../campaign/output/terminal.ts";
 import { quote } from "../../run/repeat-line.ts";
 import { isVerbose, VERBOSE } from "./output.ts";
 import { printPage } from "./page.ts";
 import { painted, warn } from "./terminal.ts";
+import { wrapped } from "./wrap.ts";
 
 /** The files that the campaign has written, and what a further page shows. */
 interface Written {
@@ -35,8 +37,16 @@ export function printSummary(
   process.exitCode = summary.exitCode ?? exitCodeOf(summary.verdict);
 }
 
+export function printAnswer(answer: Answer): void {
+  printLines(answerLines(answer));
+}
+
+/** The variable COLUMNS sets another width, as for a log whose sentences should stay whole. */
 export function printLines(lines: readonly Text[]): void {
-  stdout.write(lines.map((line) => `${painted(line).trimEnd()}\n`).join(""));
+  const width = Math.min(stdout.columns || Infinity, Number(env.COLUMNS) || WIDTH);
+  stdout.write(
+    lines.flatMap((line) => wrapped(painted(line).trimEnd(), width).map((row) => `${row}\n`)).join(""),
+  );
 }
 
 /** The summary of a job is optional, so failing to write it must not cost the verdict. */

@@ -1,6 +1,6 @@
 /**
- * Breaks long lines at spaces, since a terminal would break them inside words. A log gets whole lines, which can be
- * searched. What a reader may copy is never broken: a command or a path that is too wide gets a row of its own.
+ * Breaks long lines at spaces, since a terminal would break them inside words. What a reader may copy is never broken:
+ * a command or a path that is too wide gets a row of its own.
  */
 import { stripVTControlCharacters } from "node:util";
 import { widthOf } from "../../../reports/html/width.ts";
@@ -14,7 +14,7 @@ const COPIED = [
   "`[^`]*`",
   "(?<=^ *)- ",
   '"(?:npx )?faultline [^"]*"',
-  String.raw`(?<=\b(?:report|page|repeat|rerun \(not deterministic\)): )\S.*`,
+  String.raw`(?<=\b(?:report|repeat): |^ +(?:Report|Repeat|Rerun) {2,})\S.*`,
   String.raw`\b(?:[A-Z_]+=\S* )*(?:npx|npm|sudo|apt(?:-get)?|sysctl|(?:docker|podman) (?:pull|run|rm|build))(?= )${ARGUMENTS}`,
   `--set ${ARGUMENT}(?: --set ${ARGUMENT})*`,
 ];

@@ -1,0 +1,54 @@
+/** The steps of a failure on a terminal. A long list gives up the steps that decide nothing. */
+import { NOT_REACHED } from "../../../core/script/steps.ts";
+import { MARKS } from "../../../reports/account/text.ts";
+import { counted } from "../../../reports/html/format.ts";
+import { span, type Text } from "./summary.ts";
+
+const MOST_STEPS = 12;
+/** A step in YAML, or in the table of a script at fixed times. */
+const STEP = /^\s*(?:- |[\d.]+ s {2})/;
+const DECISIVE = / {2}# |\{ (?:fault|heal): |\bf: (?:start|heal)-| s {2}nemesis /;
+
+/**
+ * A script without the settings of its plan. A long one keeps its end, its faults and the steps that have a comment, and
+ * gives up the steps that its run did not reach.
+ */
+export function shortScript(script: readonly string[]): Text[] {
+  const lines = script
+    .slice(Math.max(0, script.findIndex(isStep)))
+    .map((line) => line.replace(/^ {2}(?=[-#])/, ""));
+  const steps = [...lines.keys()].filter((i) => isStep(lines[i] as string));
+  const unreached = steps.findIndex((i) => lines[i]?.endsWith(NOT_REACHED));
+  const lesser = steps
+    .slice(0, unreached < 0 ? -1 : Math.max(0, unreached - 1))
+    .filter((i) => !DECISIVE.test(lines[i] as string));
+  return without(
+    lines,
+    [...(unreached < 0 ? [] : steps.slice(unreached).toReversed()), ...lesser],
+    steps.length,
+  );
+}
+
+/** The lines of an account, in the colours of their marks. Of the `lesser` lines, the last is the first to go. */
+export function shortAccount(lines: readonly string[], lesser: readonly number[] = []): Text[] {
+  return without(lines.map(marked), lesser.toReversed(), lines.length);
+}
+
+function without(lines: readonly Text[], spare: readonly number[], steps: number): Text[] {
+  // The line that counts the omitted steps takes the room of one.
+  const omitted = steps > MOST_STEPS ? spare.slice(0, steps - MOST_STEPS + 1) : [];
+  if (omitted.length < 2) return [...lines];
+  const note = `(${counted(omitted.length, "step")} are left out here; --verbose and the report have all)`;
+  return [...lines.filter((_, i) => !omitted.includes(i)), span("muted", note)];
+}
+
+function isStep(line: string): boolean {
+  return STEP.test(line);
+}
+
+function marked(line: string): Text {
+  return span(
+    line.startsWith(MARKS.wrong) ? "invalid" : line.startsWith(MARKS.fault) ? "unknown" : undefined,
+    line,
+  );
+}
