@@ -44,16 +44,17 @@ export async function inflated<Data>({ document }: Page, id: string): Promise<Da
 
 /** A report that has left its store has no neighbours. Its links to runs stay hidden, and its campaign is only named. */
 export function showRelated({ document, location }: Page): void {
-  const isAt = (folder: string): boolean =>
-    decodeURIComponent(location.pathname).endsWith(`/${folder}/report.html`);
+  const path = decodeURIComponent(location.pathname);
+  const isAt = (folder: string): boolean => path.endsWith(`/${folder}/report.html`);
   for (const link of document.querySelectorAll("a[data-own]")) {
     const { store = "", own = "", run = "", campaign } = link.dataset;
-    // A night keeps copies of its reports in its own directory.
-    const isCopy = campaign !== undefined && isAt(`runs/${own}`);
+    // A night keeps copies of its reports in its folder "runs", which is also where `serve` shows the store.
+    const isInStore = isAt(`${store}/${own}`) || path === `/runs/${own}/report.html`;
+    const isCopy = !isInStore && isAt(`runs/${own}`);
     const up = isAt(own) ? "../../" : isAt(`${store}/latest`) ? "../" : undefined;
     if (up === undefined) continue;
-    const path = campaign === undefined ? `${run}/report.html` : `${isCopy ? ".." : campaign}/index.html`;
-    link.setAttribute("href", up + path.split("/").map(encodeURIComponent).join("/"));
+    const target = campaign === undefined ? `${run}/report.html` : `${isCopy ? ".." : campaign}/index.html`;
+    link.setAttribute("href", up + target.split("/").map(encodeURIComponent).join("/"));
     link.hidden = false;
   }
 }

@@ -15,7 +15,7 @@ export function listenToLists({ document }: Page): void {
     const list = target.closest(".listing");
     if (list === null) return;
     const control = target.closest("a,button,input,summary,label");
-    if (control?.matches("[data-sort]")) sort(list, control.closest("th") as Element);
+    if (control?.matches("button[data-sort]")) sort(list, control.closest("th") as Element);
     else if (control?.matches("[data-state]")) choose(list, control);
     // A click that ends the selection of a text is not meant for the row.
     else if (control ? control.matches(".opener") : String(document.getSelection()) === "") {

@@ -72,7 +72,7 @@ it.each([
 
 it.each([
   [undefined, "Detected on n1.", false],
-  [0, "Detected on n1 at 0.000 s.", true],
+  [0, "Detected on n1 at the start of the run.", true],
   [2e9, "Detected on n1 at 2.000 s.", false],
 ])("places a fatal log entry of the time %s before or after a fault only if it can", (time, step, isSaid) => {
   const verdicts = [logsVerdict([{ node: "n1", lines: 1, fatal: ["panic: closed twice"], times: [time] }])];

@@ -212,7 +212,14 @@ function conclusion(
   if (isWhole === true || kind === "crash")
     return events.length === 0
       ? []
-      : [{ text: `Detected on ${where.join(", ")} at ${at(until)}.`, time: until, rank: 0, marks: events }];
+      : [
+          {
+            text: `Detected on ${where.join(", ")} at ${until > 0 ? at(until) : "the start of the run"}.`,
+            time: until,
+            rank: 0,
+            marks: events,
+          },
+        ];
   const isLong = wordCount(anomaly.explanation) > EXPLANATION_WORDS;
   const isRestated = isLong || property !== undefined || incident.window.lastRight !== undefined;
   const last = witness.at(-1);

@@ -58,7 +58,7 @@ export const LIST_STYLE = `
 .listing${TABLE}>thead>tr>*{padding-block:2px}.listing${TABLE}>tbody{border-top:1px solid var(--rule)}
 .listing td.long{min-width:14rem;overflow-wrap:anywhere}.listing td:not(.long)>code{overflow-wrap:normal}.listing td>svg{vertical-align:middle}
 .listing td>a:not(:hover){text-decoration:none}.listing td>.mark{margin-right:3px}
-[data-sort]{position:relative}[data-sort]:hover,th[aria-sort]{color:var(--ink)}[data-sort]::after{position:absolute;left:100%}
+[data-sort]{position:relative}a[data-sort]{display:inline-block;min-height:24px;line-height:24px;color:inherit;text-decoration:none}[data-sort]:hover,th[aria-sort]{color:var(--ink)}[data-sort]::after{position:absolute;left:100%}
 [data-sort]:is(:hover,:focus-visible)::after{content:"↕"/""}th[aria-sort=ascending] [data-sort]::after{content:"↑"/""}th[aria-sort=descending] [data-sort]::after{content:"↓"/""}
 ${["valid", "invalid", "unknown"].map((tone) => `tbody[data-tone=${tone}]>:first-child{background:var(--${tone}-soft)}`).join("")}
 .scripted .opens${TABLE}>*>tr>:first-child{position:relative;padding-left:24px}
@@ -66,13 +66,13 @@ button.opener{position:absolute;left:0;top:3px;width:24px;color:var(--muted);tex
 .scripted .opens${TABLE}>tbody>:first-child:not(:last-child):hover{background:var(--page);cursor:pointer}
 tr.more>td>div{contain:inline-size;padding-bottom:8px}
 .scripted tbody:not(.opened)>tr.more,tbody[hidden],html:not(.scripted) :is(.opener,.filters :is(button,input)){display:none!important}
-html:not(.scripted) [data-sort]{pointer-events:none}
+html:not(.scripted) button[data-sort]{pointer-events:none}
 @media (width>640px){.listing${CELL}:first-child:not(th,.long,[colspan]){white-space:nowrap}}
 @media (width<=640px){.stacked${TABLE}:not(:has(>tbody:nth-of-type(7)))>thead{display:none}
-.listing${CELL}.minor,.stacked${CELL}:empty:not(.num),.stacked${TABLE}>thead th:not(:has(button)){display:none}
+.listing${CELL}.minor,.stacked${CELL}:empty:not(.num),.stacked${TABLE}>thead th:not(:has([data-sort])){display:none}
 .listing${CELL}{padding-inline:5px}.listing td.long{min-width:8rem}.filters input{width:100%;margin-top:4px}
 .stacked${TABLE},.stacked${TABLE}>*{display:block}.stacked${TABLE}>*>tr{display:flex;flex-wrap:wrap;gap:2px 16px;padding:6px 4px}
-.stacked${TABLE}>thead>tr:has(button)::before{content:"Sort by";color:var(--muted);font:600 .82rem/24px system-ui,sans-serif}
+.stacked${TABLE}>thead>tr:has([data-sort])::before{content:"Sort by";color:var(--muted);font:600 .82rem/24px system-ui,sans-serif}
 .listing.stacked${CELL}{min-width:0;max-width:100%;padding:0;text-align:left;white-space:normal;overflow-wrap:anywhere}
 .stacked${TABLE}>tbody>tr{display:grid;grid-template-columns:repeat(3,minmax(0,1fr));gap:6px 8px;padding-block:9px}
 .stacked${TABLE}>tbody>tr>:is(:first-child,:not(.num)){grid-column:1/-1}.stacked button.opener{top:-2px}

@@ -13,6 +13,8 @@ export interface ListColumn {
   readonly isPicture?: boolean | undefined;
   /** A minor column is hidden on a phone. */
   readonly isMinor?: boolean | undefined;
+  /** If the page has only some of the rows, a server sorts them: the address that does, and the present order. */
+  readonly sorting?: { readonly href: string; readonly order: "ascending" | "descending" | undefined };
 }
 
 /** A cell is sorted and saved by its raw `value`, or else by its text. */
@@ -58,9 +60,11 @@ export function list(own: List): Html {
   const isStacked = columns.filter(({ isMinor }) => !isMinor).length > MOST_NARROW_COLUMNS;
   const opens = rows.some(({ details }) => details !== undefined);
   const heads = columns.map((column) => {
-    const { title, isPicture } = column;
+    const { title, isPicture, sorting } = column;
     const classes = attribute("class", classesOf(column));
     if (title === "") return html`<td${classes}></td>`;
+    if (sorting)
+      return html`<th${classes}${attribute("aria-sort", sorting.order)}><a data-sort href="${sorting.href}">${title}</a></th>`;
     return html`<th${classes}>${isPicture || rows.length < 2 ? title : html`<button type="button" data-sort>${title}</button>`}</th>`;
   });
   return html`<div class="listing${isStacked ? " stacked" : ""}${opens ? " opens" : ""}">${tools(own, columns)}<div class="scroll"><table aria-label="${name}"><thead><tr>${heads}</tr></thead>

@@ -4,14 +4,16 @@ import { attempt } from "../../core/attempt.ts";
 import type { Anomaly, Excused, Verdict } from "../../core/checker.ts";
 import { excusesClause } from "../../core/result/excused.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
+import { sumOf } from "../../core/statistics.ts";
 import { certify } from "../certificate/certificate.ts";
 import { counterexample } from "../certificate/counterexample.ts";
 import { witnessOf } from "../explain/incident.ts";
-import { counted, operationName } from "../html/format.ts";
+import { amount, operationName } from "../html/format.ts";
 import { type Content, type Html, html, shortened } from "../html/html.ts";
 import { type Panel, panel, table } from "../html/section.ts";
 import { cycleFigure } from "../picture/cycle.ts";
 import { prefixFigure } from "../picture/prefix.ts";
+import { violationCounts } from "../violation-counts.ts";
 import { jump } from "./story.ts";
 
 const MOST_ANOMALIES = 20;
@@ -63,9 +65,12 @@ export function verdictBadge(validity: string): Html {
 function anomalyList(verdict: Verdict, evidence?: EvidenceOf): Html | undefined {
   const { checker, anomalies } = verdict;
   if (anomalies.length === 0) return undefined;
-  const left = anomalies.length - MOST_ANOMALIES;
-  return html`<details><summary>${checker}: ${counted(anomalies.length, "anomaly", "anomalies")}</summary><ol class="anomalies">
-${anomalies.slice(0, MOST_ANOMALIES).map((anomaly) => html`<li><b>${anomaly.name}</b> <span class="muted">(${anomaly.guarantee})</span><br>${shortened(anomaly.explanation, 2_000)}${evidence?.(verdict, anomaly)}</li>`)}</ol>${left > 0 ? html`<p class="muted">and ${left} more.</p>` : undefined}</details>`;
+  const counts = violationCounts(verdict);
+  const kinds = counts.map(({ name, count, isLeast }) => (isLeast ? name : `${name} (${amount(count)})`));
+  const isWhole =
+    anomalies.length <= MOST_ANOMALIES && sumOf(counts.map(({ count }) => count)) === anomalies.length;
+  return html`<details><summary>${checker}: ${shortened(kinds.join(", "), 300)}</summary><ol class="anomalies">
+${anomalies.slice(0, MOST_ANOMALIES).map((anomaly) => html`<li><b>${anomaly.name}</b> <span class="muted">(${anomaly.guarantee})</span><br>${shortened(anomaly.explanation, 2_000)}${evidence?.(verdict, anomaly)}</li>`)}</ol>${isWhole ? undefined : html`<p class="muted">These are only examples.</p>`}</details>`;
 }
 
 function witnessLinks(run: FinishedRun, anomaly: Anomaly): Content {

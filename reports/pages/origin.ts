@@ -98,7 +98,7 @@ export function fixCard({ scenario }: Origin): Html | undefined {
 }
 
 /** Says where the related runs took place. The page's script shows their links if the report is still in its store. */
-export function relatedLinks({ related, crossCheck }: Origin): Html | undefined {
+export function relatedLinks({ related, crossCheck }: Origin, { seed }: Plan): Html | undefined {
   const backends = crossCheck && html`<p>${shortened(describeCrossCheck(crossCheck), 600)}</p>`;
   if (related === undefined) return backends;
   const where = crossCheck ? ` on ${crossCheck.backend}` : "";
@@ -106,7 +106,12 @@ export function relatedLinks({ related, crossCheck }: Origin): Html | undefined 
     run === undefined
       ? undefined
       : html`<a hidden data-store="${related.store}" data-own="${related.own}" data-run="${run}">${text}</a>`;
-  return html`${backends}<p class="related">${link(related.original, `← Original run${where}`)}${link(related.simulated, "Shrunk run in the simulator →")}${link(related.confirmed, `Confirming run${where} →`)}${link(related.shrunk, `Shrunk run${where} →`)}</p>`;
+  const [, first] = /-seed(\d+)/.exec(related.original ?? "") ?? [];
+  const reseeded =
+    first === undefined || Number(first) === seed
+      ? undefined
+      : html`<p class="muted">The original run has seed ${first}. Faultline tries other seeds while it shrinks a failure, so this run has seed ${seed}.</p>`;
+  return html`${backends}${reseeded}<p class="related">${link(related.original, `← Original run${where}`)}${link(related.simulated, "Shrunk run in the simulator →")}${link(related.confirmed, `Confirming run${where} →`)}${link(related.shrunk, `Shrunk run${where} →`)}</p>`;
 }
 
 /** "3 nodes", or "db, api ×2". */

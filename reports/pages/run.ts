@@ -76,7 +76,7 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
   const parts = [
     details?.firstScreen ?? summaryScreen(run, options),
     fixCard(options),
-    relatedLinks(options),
+    relatedLinks(options, run.plan),
     details && attempt("the lost writes", () => lostWritesSection(run), omit),
     // The first screen of a failure has no room for its omissions.
     hasViolation && run.result ? scopeBox(omissionsBeside(run.result)) : undefined,

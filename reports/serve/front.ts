@@ -42,7 +42,7 @@ export function frontWithNight(front: Front, night: Html): Html {
   const aside = linked({ text: "All runs", href: "/runs/" });
   return html`${tabs.length > 1 ? html`<nav class="suites" aria-label="Suites"><span class="muted">Suites</span>${tabs}</nav>` : undefined}
 ${caveatBox(length > 0 ? [...caveats, others] : caveats)}${night}${overview(front)}
-${runs.rows.length > 0 ? card(runList(runs.rows), { title: "Latest runs", aside }) : undefined}`;
+${runs.rows.length > 0 ? card(runList(runs), { title: "Latest runs", aside }) : undefined}`;
 }
 
 export function frontWithoutNight(front: Front): ServedPage {

@@ -7,7 +7,7 @@ import { list } from "../html/list.ts";
 import { abridged } from "../html/remedy.ts";
 import { toneOf } from "../summary/page.ts";
 import { linked, type ServedPage } from "./layout.ts";
-import type { RunRow } from "./runs.ts";
+import { nameOfRun, type RunRow } from "./runs.ts";
 
 export interface RunDetails {
   readonly run: RunRow;
@@ -20,8 +20,6 @@ export interface RunDetails {
   readonly repeat: string | undefined;
   readonly links: readonly Link[];
   readonly replays: readonly Pick<ReplayState, "id" | "state">[];
-  /** The runs that it can be compared with. */
-  readonly others: readonly { readonly name: string; readonly text: string }[];
 }
 
 const PARTS = new Map([
@@ -42,8 +40,12 @@ const PARTS = new Map([
 
 export function runPage(details: RunDetails): ServedPage {
   const { run, plan, result, repeat, links, replays } = details;
-  const { state, title, campaign, href, seed, bug } = run;
-  const actions = html`<div class="actions"><a href="${href}report.html"><b>Open the report</b></a>${links.map(linked)}${forms(details)}</div>
+  const { state, campaign, href, seed, bug } = run;
+  const replay =
+    run.place === "simulated"
+      ? html`<form method="post" action="${href}replay"><button>Replay and compare</button></form>`
+      : undefined;
+  const actions = html`<div class="actions"><a href="${href}report.html"><b>Open the report</b></a>${links.map(linked)}${replay}</div>
 ${repeat && command(repeat, "Repeat")}
 ${replays.map(({ id, state }) => html`<p><a href="/replays/${id}">Replay ${id}</a>: ${state}</p>`)}`;
   const body = html`${heading({
@@ -58,6 +60,7 @@ ${replays.map(({ id, state }) => html`<p><a href="/replays/${id}">Replay ${id}</
       `${run.workload} on ${run.system} (${run.place})`,
       `seed ${seed}`,
       bug && `planted bug: ${bug}`,
+      ...run.findings,
       `${run.began} UTC`,
     ],
   })}
@@ -65,14 +68,8 @@ ${card(actions)}
 ${typeof result === "object" ? checkers(result) : notice(result)}
 ${card(fileList(details), { title: "Files" })}
 ${folds([{ id: "plan", title: "Plan", content: html`<pre class="text">${shortened(plan, 20_000)}</pre>` }])}`;
-  const name = `${title}, seed ${seed}`;
+  const name = nameOfRun(run);
   return { title: `${state}: ${name}`, list: "runs", crumbs: [campaign ?? [], { text: name }].flat(), body };
-}
-
-function forms({ run: { href, place, state }, others }: RunDetails): Html {
-  const options = others.map(({ name, text }) => html`<option value="${name}">${text}</option>`);
-  return html`${place === "simulated" ? html`<form method="post" action="${href}replay"><button>Replay and compare</button></form>` : undefined}
-${options.length > 0 && state !== "unfinished" ? html`<form method="post" action="${href}compare"><label>Compare with <select name="other">${options}</select></label> <button>Compare</button></form>` : undefined}`;
 }
 
 function checkers({ verdicts, faults, counts }: Extract<RunDetails["result"], object>): Html {

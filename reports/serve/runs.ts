@@ -1,8 +1,8 @@
-/** The list of a store's runs. A store may hold tens of thousands, so the server filters them, and sends a page at a time. */
+/** The list of a store's runs. A store may hold tens of thousands, so the server filters and sorts them, and sends a page at a time. */
 import { capital } from "../html/format.ts";
-import { card, heading, type Link, mark } from "../html/frame.ts";
-import { type Html, html, shortened } from "../html/html.ts";
-import { list } from "../html/list.ts";
+import { card, heading, type Link, mark, notice } from "../html/frame.ts";
+import { type Content, type Html, html, shortened } from "../html/html.ts";
+import { type ListColumn, list } from "../html/list.ts";
 import { abridged } from "../html/remedy.ts";
 import { toneOf } from "../summary/page.ts";
 import { linked, type ServedPage, time } from "./layout.ts";
@@ -10,9 +10,13 @@ import { linked, type ServedPage, time } from "./layout.ts";
 export interface RunRow {
   /** Its test or configuration, or else its workload. */
   readonly title: string;
+  /** Its path in the store. */
+  readonly path: string;
   readonly href: string;
   /** The night, study or hunt that made the run. */
   readonly campaign: Link | undefined;
+  /** The ids of the findings that it shows. */
+  readonly findings: readonly string[];
   readonly state: string;
   readonly headline: string;
   readonly began: string;
@@ -24,66 +28,134 @@ export interface RunRow {
   readonly bug: string;
 }
 
+const MENUS = { workload: "Workload", verdict: "Verdict", system: "System", place: "Backend" } as const;
+/** These fields of a query have no control in the form. `compare` is the path of the run for which another is sought. */
+const CARRIED = ["sort", "order", "compare"] as const;
+export const QUERY = ["text", ...(Object.keys(MENUS) as (keyof typeof MENUS)[]), ...CARRIED] as const;
+/** A field that is missing or "" matches all runs. */
+export type RunQuery = { readonly [field in (typeof QUERY)[number]]?: string | undefined };
+
 export interface RunSearch {
   readonly rows: readonly RunRow[];
-  /** The value of each field of the form, and what the fields with a menu offer. */
-  readonly filter: { readonly [field: string]: string | undefined };
+  readonly query: RunQuery;
+  /** What the fields with a menu offer. */
   readonly menus: { readonly [field in keyof typeof MENUS]: readonly string[] };
-  /** The addresses of the neighbouring pages. */
-  readonly newer: string | undefined;
-  readonly older: string | undefined;
+  /** It counts from 1. */
+  readonly page: number;
+  readonly hasMore: boolean;
+  readonly compared: RunRow | undefined;
 }
 
-const MENUS = { workload: "Workload", verdict: "Verdict", system: "System", place: "Backend" } as const;
+interface RunColumn extends ListColumn {
+  readonly name: string;
+  /** What is searched and sorted. It is also shown, unless the column has a `cellOf`. */
+  textOf(run: RunRow): string;
+  cellOf?(run: RunRow): Content;
+}
+
+export const COLUMNS: readonly RunColumn[] = [
+  {
+    name: "run",
+    title: "Run",
+    textOf: ({ title }) => title,
+    cellOf: ({ state, href, title }) =>
+      html`${mark(toneOf(state), state)} <a class="item" href="${href}">${shortened(title, 80)}</a>`,
+  },
+  {
+    name: "campaign",
+    title: "Part of",
+    textOf: ({ campaign }) => campaign?.text ?? "",
+    cellOf: ({ campaign }) => campaign && linked(campaign),
+  },
+  {
+    name: "result",
+    title: "Result",
+    textOf: (run) => `${resultOf(run)} ${remarksOn(run)}`,
+    cellOf: (run) => [resultOf(run), remarksOn(run) && html` <span class="muted">(${remarksOn(run)})</span>`],
+  },
+  {
+    name: "system",
+    title: "System",
+    isMinor: true,
+    textOf: ({ system, place }) => `${shortened(system, 40)}, ${shortened(place, 40)}`,
+  },
+  { name: "seed", title: "Seed", isNumeric: true, isMinor: true, textOf: ({ seed }) => String(seed ?? "") },
+  { name: "began", title: "Began (UTC)", textOf: ({ began }) => began, cellOf: ({ began }) => time(began) },
+];
+
+export function nameOfRun({ title, seed }: RunRow): string {
+  return `${title}, seed ${seed}`;
+}
+
+/** Leaves out the fields that are empty. */
+export function queryAddress(path: string, query: { readonly [field: string]: string | undefined }): string {
+  const given = Object.entries(query).filter((field): field is [string, string] => Boolean(field[1]));
+  return given.length === 0 ? path : `${path}?${new URLSearchParams(given)}`;
+}
 
 export function runsPage(search: RunSearch): ServedPage {
+  const { compared } = search;
+  const choice =
+    compared &&
+    notice(
+      html`Choose the run to compare with ${linked({ text: nameOfRun(compared), href: compared.href })}.`,
+    );
   return {
     title: "Runs",
     list: "runs",
-    body: html`${heading({ headline: "Runs" })}${card(runSearch(search))}`,
+    body: html`${heading({ headline: "Runs" })}${choice}${card(runSearch(search))}`,
   };
 }
 
-export function runSearch({ rows, filter, menus, newer, older }: RunSearch): Html {
+export function runSearch(search: RunSearch): Html {
+  const { rows, query, menus, page, hasMore } = search;
   const selects = (Object.keys(MENUS) as (keyof typeof MENUS)[]).map((field) => {
-    const chosen = filter[field] ?? "";
+    const chosen = query[field] ?? "";
     const options = [...new Set(["", ...menus[field], chosen])].map(
       (value) =>
         html`<option value="${value}"${value === chosen ? " selected" : ""}>${value || "any"}</option>`,
     );
     return html`<label>${MENUS[field]} <select name="${field}">${options}</select></label>`;
   });
+  const carried = CARRIED.map(
+    (field) => query[field] && html`<input type="hidden" name="${field}" value="${query[field]}">`,
+  );
+  const turn = (by: number): string => queryAddress("/runs/", { ...query, page: String(page + by) });
+  const all = queryAddress("/runs/", { compare: query.compare });
   return html`<form class="controls" role="search" action="/runs/">
-<input name="text" type="search" size="18" placeholder="Test, study or result" aria-label="Test, study or result" value="${filter.text}">
-${selects}<label>Bug <input name="bug" size="8" value="${filter.bug}"></label><button>Filter</button></form>
-${rows.length === 0 ? html`<p>No run matches. <a href="/runs/">Show all</a></p>` : runList(rows)}
-<p class="actions">${newer && html`<a rel="prev" href="${newer}">Newer</a>`}${older && html`<a rel="next" href="${older}">Older</a>`}</p>`;
+<input name="text" type="search" size="30" placeholder="Test, finding, fault or nodes=3" aria-label="Search the runs" value="${query.text}">
+${selects}${carried}<button>Filter</button></form>
+${rows.length === 0 ? html`<p>No run matches. <a href="${all}">Show all</a></p>` : runList(search)}
+<p class="actions">${page > 1 ? html`<a rel="prev" href="${turn(-1)}">Previous</a>` : undefined}${hasMore ? html`<a rel="next" href="${turn(1)}">Next</a>` : undefined}</p>`;
 }
 
-export function runList(rows: readonly RunRow[]): Html {
-  const hasCampaigns = rows.some(({ campaign }) => campaign);
+export function runList({ rows, query, compared }: RunSearch): Html {
+  const columns = COLUMNS.filter(({ textOf }) => rows.some(textOf)).map((column) => {
+    const order = query.order === "descending" ? "descending" : "ascending";
+    const isSorted = query.sort === column.name;
+    const next = isSorted && order === "ascending" ? "descending" : undefined;
+    const href = queryAddress("/runs/", { ...query, sort: column.name, order: next });
+    return { ...column, sorting: { href, order: isSorted ? order : undefined } } as const;
+  });
+  const choose = ({ path, state }: RunRow, b: string): Content =>
+    path === b || state === "unfinished"
+      ? undefined
+      : linked({ text: "Compare", href: queryAddress("/compare", { a: path, b }) });
   return list({
     name: "runs",
     hasFilter: false,
-    columns: [
-      "Run",
-      ...(hasCampaigns ? ["Part of"] : []),
-      "Result",
-      { title: "System", isMinor: true },
-      { title: "Seed", isNumeric: true, isMinor: true },
-      "Began (UTC)",
-    ],
+    columns: [...columns, ...(compared ? [""] : [])],
     rows: rows.map((run) => ({
       cells: [
-        html`${mark(toneOf(run.state), run.state)} <a class="item" href="${run.href}">${shortened(run.title, 80)}</a>`,
-        ...(hasCampaigns ? [run.campaign && linked(run.campaign)] : []),
-        [resultOf(run), run.bug && html` <span class="muted">(planted bug ${shortened(run.bug, 60)})</span>`],
-        `${shortened(run.system, 40)}, ${shortened(run.place, 40)}`,
-        run.seed,
-        time(run.began),
+        ...columns.map(({ textOf, cellOf = textOf }) => cellOf(run)),
+        ...(compared ? [choose(run, compared.path)] : []),
       ],
     })),
   });
+}
+
+function remarksOn({ findings, bug }: RunRow): string {
+  return [...findings, ...(bug ? [`planted bug ${shortened(bug, 60)}`] : [])].join(", ");
 }
 
 /** All passes say much the same, so they take one word. */

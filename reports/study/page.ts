@@ -11,7 +11,8 @@ import { inline, type Text } from "../summary/text.ts";
 import { type Plot, plotFigure, showsSomething } from "./plots.ts";
 import { TAKERS, type Table, tableCard } from "./table.ts";
 
-interface StudyPage extends Heading {
+interface StudyPage extends Omit<Heading, "origin"> {
+  readonly origin?: readonly Text[] | undefined;
   readonly headline: string;
   /** Lines that complete the answer. */
   readonly notes: readonly Text[];
@@ -69,7 +70,7 @@ export async function studyPage(page: StudyPage): Promise<Pick<SummaryPage, "bod
     style: STYLE,
     body: ({ linkTo, findings }) => {
       const sections = details.filter(hasContent).map((each) => foldOf(each, linkTo));
-      return html`${heading({ ...page, commandName: TAKERS, headline: withWholeAmounts(page.headline), origin: [...origin, scopeLink(scope)] })}
+      return html`${heading({ ...page, commandName: TAKERS, headline: withWholeAmounts(page.headline), origin: [...origin.map((each) => inline(each, linkTo)), scopeLink(scope)] })}
 ${notes.map((note) => html`<p class="remark">${inline(note, linkTo)}</p>`)}
 ${notice(...caveats.map((caveat) => inline(caveat, linkTo)))}
 ${page.isSettled ? undefined : scopeBox(scope)}

@@ -80,6 +80,7 @@ export async function pageOfComparison(
   sides = LETTERS,
   warnings: readonly Text[] = [],
   steps: readonly Text[] = [],
+  origin: readonly Text[] = originOf(found, sides),
 ): Promise<Summary> {
   const summary = summaryOfComparison(found, sides, warnings, steps);
   const comparison = withCellsAsTests(withEachFindingOnce(found));
@@ -89,7 +90,7 @@ export async function pageOfComparison(
     tone: toneOf(verdict),
     label,
     headline: `${verdict === "unknown" ? "Cannot tell. " : ""}${headline.replace(/\.$/, "")}`,
-    origin: originOf(comparison, sides),
+    origin,
     notes: [...steps, ...nextSteps(found, sides)],
     isSettled: found.worse,
     caveats: [...caveatsOf(comparison), ...warnings],

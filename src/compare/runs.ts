@@ -1,11 +1,11 @@
 /** Two runs: verdicts, anomalies, how clients fared, what was exercised, and what their plans set. */
 
-import type { Verdict } from "../../core/checker.ts";
-import { faultSpans, fields } from "../../core/history/fault-spans.ts";
+import { faultSpans } from "../../core/history/fault-spans.ts";
 import { DURABILITY } from "../../core/result/failure.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { Scope } from "../../core/scope.ts";
 import { exercised } from "../../reports/pages/coverage.ts";
+import { type ViolationCount, violationCounts } from "../../reports/violation-counts.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
 import { compareFiguresOfRuns } from "./run-figures.ts";
 import { differingSettings, SETTINGS } from "./settings.ts";
@@ -73,7 +73,11 @@ function order(a: State, b: State): Standing {
  */
 function anomalies(a: FinishedRun, b: FinishedRun): readonly Difference[] {
   const countsIn = ({ result }: FinishedRun) =>
-    new Map<string, Cases>((result?.verdicts ?? []).flatMap(countsOf));
+    new Map<string, ViolationCount>(
+      result?.verdicts.flatMap((verdict) =>
+        violationCounts(verdict).map((each) => [`${verdict.checker}: ${each.name}`, each] as const),
+      ),
+    );
   const [before, after] = [countsIn(a), countsIn(b)];
   const isLoss = (name: string): number => Number(name.startsWith(`${DURABILITY}: `));
   return namesIn(before.keys(), after.keys())
@@ -89,21 +93,6 @@ function anomalies(a: FinishedRun, b: FinishedRun): readonly Difference[] {
         ...((bounds.a || bounds.b) && { bounds }),
       };
     });
-}
-
-interface Cases {
-  readonly count: number;
-  readonly isLeast: boolean;
-}
-
-/** A verdict stores only a few examples of each kind. Unless its evidence has the true count, there may be more. */
-function countsOf({ checker, anomalies: examples, evidence = null }: Verdict) {
-  const counts = fields(fields(evidence).anomalies ?? null);
-  return [...Map.groupBy(examples, ({ name }) => name)].map(([name, { length }]) => {
-    const count = counts[name];
-    const cases = typeof count === "number" ? { count, isLeast: false } : { count: length, isLeast: true };
-    return [`${checker}: ${name}`, cases] as const;
-  });
 }
 
 function coverage(a: FinishedRun, b: FinishedRun): readonly Difference[] {

@@ -18,6 +18,10 @@ export function areReportsHeld(): boolean {
   return held !== undefined;
 }
 
+export function isHeld(file: string): boolean {
+  return held?.has(file) === true;
+}
+
 /** Keeps `render` in place of an earlier one for this file. Returns false if reports are not held. */
 export function hold(file: string, render: Render): boolean {
   return held?.set(file, render) !== undefined;

@@ -24,6 +24,7 @@ import { parsePlan } from "../../systems/plan.ts";
 import { tiny } from "../campaign/hunt/testing/tiny.ts";
 import { hunt, suite } from "../campaigns.ts";
 import { FindingRecords } from "../findings/records.ts";
+import { runPlan } from "../run/run-plan.ts";
 import { CampaignFiles } from "../store/campaign-files.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { serveApp } from "./app.ts";
@@ -45,7 +46,6 @@ beforeEach(() => {
     names: ["lab.example"],
     replays,
     repeat: () => "npx faultline run",
-    compare: async (a, b) => `${a} and ${b}`,
   });
 });
 afterEach(() => {
@@ -132,7 +132,13 @@ describe("the list of runs", () => {
     ["verdict=invalid", [2]],
     ["place=processes", [4]],
     ["system=etcd", [4]],
-    ["bug=twice", [2]],
+    ["text=twice", [2]],
+    ["text=Valid", [4, 3, 1]],
+    ["text=stale-read+invalid", [2]],
+    ["text=corrupt", [3]],
+    ["text=electionTicks%3D15", [3]],
+    ["text=electionTicks%3D1", []],
+    ["sort=result&order=descending", [4, 3, 1, 2]],
     ["text=STALE", [2]],
     ["text=seed3", [3]],
     ["verdict=valid&workload=register", [4, 1]],
@@ -140,23 +146,26 @@ describe("the list of runs", () => {
   ])("is filtered by %s", async (query, seeds) => {
     stored(1, valid);
     stored(2, { validity: "invalid", vacuous: false, summary: "a stale read" }, { bug: "vote-twice" });
-    stored(3, valid, { workload: "set" });
+    stored(3, valid, { workload: "set", faults: ["corrupt"], raftkv: { electionTicks: 15 } });
     stored(4, valid, { place: "processes", system: "etcd" });
     const page = await textOf(`/?${query}`);
     const found = [...page.matchAll(/<td data-title="Seed"[^>]*>(\d+)</g)].map(([, seed]) => Number(seed));
     expect(found).toEqual(seeds);
   });
 
-  it("is turned page by page, and no run is lost or shown twice", async () => {
+  it.each([
+    ["verdict=valid", (i) => 200 - i],
+    ["sort=seed", (i) => i],
+  ])("is turned page by page, and no run is lost or shown twice: %s", async (query, seedAt) => {
     for (let second = 0; second < 201; second++) stored(second, valid);
     const seen: number[] = [];
-    let path: string | undefined = "/?verdict=valid";
+    let path: string | undefined = `/?${query}`;
     while (path !== undefined) {
       const page = await textOf(path);
       seen.push(...[...page.matchAll(/<td data-title="Seed"[^>]*>(\d+)</g)].map(([, seed]) => Number(seed)));
       path = /rel="next" href="([^"]+)"/.exec(page)?.[1]?.replaceAll("&amp;", "&");
     }
-    expect(seen).toEqual(Array.from({ length: 201 }, (_, i) => 200 - i));
+    expect(seen).toEqual(Array.from({ length: 201 }, (_, i) => seedAt(i)));
   });
 });
 
@@ -230,23 +239,26 @@ describe("what a run left", () => {
   });
 });
 
-it("compares a run with another of its workload, if our own pages ask for it", async () => {
-  const [before, after] = [stored(1, valid), stored(2, valid)];
-  stored(3, valid, { workload: "set" });
-  const page = await textOf(after.page);
-  const offered = [...page.matchAll(/<option value="([^"]+)"/g)].map(([, name]) => name as string);
-  expect(offered.map((name) => before.path.endsWith(`/${name}`))).toEqual([true]);
-  const compare = (other: string, origin: string) =>
-    ask(`http://localhost:8080${after.page}compare`, {
-      method: "POST",
-      headers: { origin, "content-type": "application/x-www-form-urlencoded" },
-      body: new URLSearchParams({ other }),
-    });
-  const answer = await compare(offered[0] as string, "http://localhost:8080");
-  expect(await answer.text()).toBe(`${before.path} and ${after.path}`);
-  expect(answer.headers.get("content-security-policy")).toContain("sandbox");
-  expect((await compare("../secret", "http://localhost:8080")).status).toBe(404);
-  expect((await compare(offered[0] as string, "http://evil.example")).status).toBe(403);
+const comparing = (...runs: { path: string }[]): string => {
+  const [a, b] = runs.map(({ path }) => path.slice(store.length + 1));
+  return `/compare?${new URLSearchParams({ a, b })}`;
+};
+
+it("compares a run with any other, at an address that links to both", async () => {
+  const made = async (miscounts: boolean) => {
+    const plan = { system: tiny.name, workload: "counter", faults: [], duration: 2, tiny: { miscounts } };
+    const { path } = (await runPlan(plan, { store, config: { systems: [tiny] } })).directory;
+    return { path, page: `/runs/${path.slice(store.length + 1)}/` };
+  };
+  const [right, wrong] = [await made(false), await made(true)];
+  for (let second = 0; second < 40; second++) stored(second, valid, { workload: "counter" });
+  const [, choice] = /href="([^"]+)">Compare with/.exec(await textOf(wrong.page));
+  expect(linksIn(await textOf(choice.replaceAll("&amp;", "&")))).toContain(comparing(right, wrong));
+  const page = await textOf(comparing(right, wrong));
+  expect(page).toContain("<h1>B is worse");
+  expect(linksIn(page)).toEqual(expect.arrayContaining([right.page, wrong.page, comparing(wrong, right)]));
+  expect(await textOf(comparing(wrong, right))).toContain("<h1>B is better");
+  expect((await ask(comparing(right, { path: `${store}/../secret` }))).status).toBe(404);
 });
 
 describe("hostile runs", () => {
@@ -307,14 +319,13 @@ describe("hostile runs", () => {
       mkdirSync(join(linked.path, "members"));
       rmSync(join(linked.path, file), { recursive: true, force: true });
       symlinkSync(join(folder, "secret"), join(linked.path, file));
-      const post = async (path: string, other: string) => {
-        const body = new URLSearchParams({ other: other.split("/")[3] as string });
-        return (await ask(path, { method: "POST", headers: { origin: "http://localhost" }, body })).status;
-      };
-      expect(await post(`${sound.page}compare`, sound.page)).toBe(200);
-      expect(await post(`${sound.page}compare`, linked.page)).toBe(403);
-      expect(await post(`${linked.page}compare`, sound.page)).toBe(403);
-      expect(await post(`${linked.page}replay`, sound.page)).toBe(403);
+      expect((await ask(comparing(sound, linked))).status).toBe(403);
+      expect((await ask(comparing(linked, sound))).status).toBe(403);
+      const replay = await ask(`${linked.page}replay`, {
+        method: "POST",
+        headers: { origin: "http://localhost" },
+      });
+      expect(replay.status).toBe(403);
       expect(replays.of(linked.path)).toEqual([]);
     },
   );
@@ -401,6 +412,7 @@ it("opens with the latest night, shows the verdicts of other suites, and names r
   const found = await textOf("/runs/?text=wrong+counting");
   expect(found).toMatch(/>wrong counting<.*>suite wrong</);
   expect(found).not.toContain("right counting");
+  expect(await textOf(`/runs/?text=${red.tracked[0].id}`)).toContain(">wrong counting<");
 
   // Once its reports are gone, the next night draws the page again, with its picture and without dead links.
   const picture = () => pictureIn(readFileSync(red.page, "utf8"), red.tracked[0].id).text;

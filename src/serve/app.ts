@@ -17,7 +17,7 @@ import { emptyPage } from "../../reports/serve/campaigns.ts";
 import { findingsPage } from "../../reports/serve/findings.ts";
 import { messagePage, type ServedPage, servedDocument } from "../../reports/serve/layout.ts";
 import { replayPage, runPage } from "../../reports/serve/run.ts";
-import { runsPage } from "../../reports/serve/runs.ts";
+import { QUERY, runsPage } from "../../reports/serve/runs.ts";
 import { textPage } from "../../reports/serve/text.ts";
 import { PAGE } from "../campaign/output/files.ts";
 import type { Project } from "../project/config.ts";
@@ -32,11 +32,13 @@ import { RunList } from "../store/run-list.ts";
 import { folderBelow, ORIGINAL, textOfPage } from "../store/stored-page.ts";
 import { address, addressOf } from "./addresses.ts";
 import { CAMPAIGN_LISTS, campaignDocument, listPage, missingNight, pageOfSuite } from "./campaigns.ts";
+import { comparisonDocument } from "./comparison.ts";
 import { findingsOf } from "./findings.ts";
 import { frontDocument } from "./front.ts";
 import type { Replays } from "./replays.ts";
 import { detailsOf } from "./run.ts";
-import { FILTERS, searchRuns } from "./runs.ts";
+import { runRows } from "./run-names.ts";
+import { searchRuns } from "./runs.ts";
 import { pieceOf } from "./text-piece.ts";
 
 export interface ServeOptions {
@@ -47,8 +49,6 @@ export interface ServeOptions {
   readonly project?: Project;
   /** The line that repeats the run of a directory. Throws if its plan is invalid. */
   readonly repeat: (directory: string) => string;
-  /** The page that compares the run of the second directory with that of the first. */
-  readonly compare: (a: string, b: string) => Promise<string>;
 }
 
 /** The server's own pages run only the script that all pages share. */
@@ -58,7 +58,7 @@ const REPORT_POLICY =
   "sandbox allow-scripts allow-downloads; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'; base-uri 'none'";
 const FILE_POLICY = "sandbox; default-src 'none'; frame-ancestors 'none'";
 
-export function serveApp({ store, names, replays, project = builtins, repeat, compare }: ServeOptions): Hono {
+export function serveApp({ store, names, replays, project = builtins, repeat }: ServeOptions): Hono {
   const runs = new RunList(store);
   const app = new Hono();
 
@@ -81,11 +81,11 @@ export function serveApp({ store, names, replays, project = builtins, repeat, co
   });
 
   app.on("GET", ["/", "/runs/"], async (c) => {
-    const isSearch = [...FILTERS, "page"].some((name) => c.req.query(name) !== undefined);
+    const isSearch = [...QUERY, "page"].some((name) => c.req.query(name) !== undefined);
     if (c.req.path === "/" && !isSearch)
       return c.html(await frontDocument(runs, project, c.req.query("suite")));
-    const filter = Object.fromEntries(FILTERS.map((name) => [name, c.req.query(name) ?? ""]));
-    const search = await searchRuns(runs, project, filter, Math.max(1, natural(c.req.query("page")) ?? 1));
+    const query = Object.fromEntries(QUERY.map((name) => [name, c.req.query(name)]));
+    const search = await searchRuns(runs, project, query, Math.max(1, natural(c.req.query("page")) ?? 1));
     return show(c, search.menus.workload.length === 0 ? emptyPage("runs", quote(store)) : runsPage(search));
   });
 
@@ -139,17 +139,15 @@ export function serveApp({ store, names, replays, project = builtins, repeat, co
     );
   });
 
-  app.post("/runs/:workload/:name/compare", async (c) => {
-    const run = runs.find(c.req.param("workload"), c.req.param("name"));
-    const { other } = await c.req.parseBody();
-    const before = run && runs.find(run.workload, String(other));
-    if (run === undefined || before === undefined) return missing(c, "run");
-    const [a, b] = [resolve(store, before.workload, before.name), resolve(store, run.workload, run.name)];
-    const link = irregularFile(a) ?? irregularFile(b);
+  app.get("/compare", async (c) => {
+    const [a, b] = [runs.at(c.req.query("a")), runs.at(c.req.query("b"))];
+    if (a === undefined || b === undefined) return missing(c, "run");
+    const link = [a, b].flatMap(
+      ({ workload, name }) => irregularFile(resolve(store, workload, name)) ?? [],
+    )[0];
     if (link !== undefined) return notFollowed(c, link);
-    const text = await compare(a, b);
-    c.header("Content-Security-Policy", REPORT_POLICY);
-    return c.html(text);
+    const rowOf = runRows(store);
+    return c.html(await comparisonDocument(store, rowOf(a), rowOf(b)));
   });
 
   app.get("/replays/:id", (c) => {
@@ -178,6 +176,11 @@ export function serveApp({ store, names, replays, project = builtins, repeat, co
     const text = await campaignDocument(store, directory, project);
     return text === undefined ? show(c, missingNight(directory)) : c.html(text);
   });
+
+  // A report links to its night as a file of the store.
+  app.get(`/runs/suites/:suite/:night/${PAGE}`, (c) =>
+    c.redirect(address("suites", c.req.param("suite"), c.req.param("night"), "")),
+  );
 
   app.get("/tunings/:subject/:name/", (c) =>
     pageInStore(c, ["tunings", c.req.param("subject"), c.req.param("name"), PAGE]),
@@ -246,7 +249,7 @@ function isFromOurPage({ req }: Context): boolean {
   return req.header("sec-fetch-site") === "same-origin" || req.header("origin") === new URL(req.url).origin;
 }
 
-/** Replays and comparisons are made by commands that would follow a link. */
+/** Replays and comparisons are made by code that would follow a link. */
 function notFollowed(c: Context, file: string): Response {
   const remedy = "Links are not followed: put the file itself into the run.";
   return show(c, messagePage(`${file} is not a regular file`, remedy), 403);

@@ -1,23 +1,21 @@
 /** The page that compares two runs. */
-import { execFile } from "node:child_process";
-import { mkdtempDisposable, readFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { execPath } from "node:process";
-import { promisify } from "node:util";
-import { program } from "../../cluster/installation.ts";
+import { barOf } from "../../reports/serve/layout.ts";
+import { nameOfRun, queryAddress, type RunRow } from "../../reports/serve/runs.ts";
+import { renderPage } from "../campaign/output/page.ts";
+import { pageOfComparison } from "../compare/output.ts";
+import { compare } from "../compare/stored.ts";
 
-const run = promisify(execFile);
-
-/** In a process of its own: reading two long runs takes a while, and this one has others to answer. */
-export async function comparisonPage(a: string, b: string): Promise<string> {
-  await using folder = await mkdtempDisposable(join(tmpdir(), "faultline-compare-"));
-  const page = join(folder.path, "comparison.html");
-  await run(execPath, [program("src/cli/main"), "compare", a, b, "--page", page]).catch(
-    (error: { readonly code?: unknown }) => {
-      // These say that the second is worse, or that the two have nothing in common.
-      if (error.code !== 1 && error.code !== 2) throw error;
-    },
+export async function comparisonDocument(store: string, a: RunRow, b: RunRow): Promise<string> {
+  const found = compare(join(store, a.path), join(store, b.path));
+  const link = (run: RunRow) => ({ text: `${nameOfRun(run)}, ${run.began}`, path: run.href });
+  const swapped = { text: "Swap A and B", path: queryAddress("/compare", { a: b.path, b: a.path }) };
+  const summary = await pageOfComparison(
+    found,
+    undefined,
+    [],
+    [],
+    [["A: ", link(a)], ["B: ", link(b)], swapped],
   );
-  return await readFile(page, "utf8");
+  return renderPage(summary, (href) => href, barOf("runs"));
 }

@@ -1,19 +1,16 @@
-/** Names a run by its test or its study. A run does not record who made it, but a campaign records its runs. */
+/** Names a run on every page of the server. The run records its campaign, and that campaign knows the run's test. */
 import { join } from "node:path";
 import { z } from "zod";
 import { unlessThrown } from "../../core/attempt.ts";
-import type { Link } from "../../reports/html/frame.ts";
+import type { RunRow } from "../../reports/serve/runs.ts";
 import { openCampaign } from "../reopen/campaigns.ts";
-import { CampaignFiles, NOUNS, namesBelow, TRIALS } from "../store/campaign-files.ts";
+import { campaignName, TRIALS } from "../store/campaign-files.ts";
 import { namesOfRun, REPORT } from "../store/night-reports.ts";
+import { RunDirectory } from "../store/run-directory.ts";
 import { readPart } from "../store/run-files.ts";
 import { begun, type ListedRun } from "../store/run-list.ts";
-import { campaignAddress } from "./addresses.ts";
-
-export type NameOf = (run: ListedRun) => { readonly title: string; readonly campaign: Link | undefined };
-
-/** Campaigns of one subject may overlap, so a run is looked up in this many of those that began before it. */
-const OVERLAPPING = 4;
+import { folderBelow } from "../store/stored-page.ts";
+import { address, campaignAddress } from "./addresses.ts";
 
 const WithRun = z.object({ run: z.string().optional() });
 const TrialRuns = WithRun.extend({
@@ -23,44 +20,62 @@ const TrialRuns = WithRun.extend({
 });
 
 /** The function reads each campaign at most once, so it serves one request. */
-export function runNames(store: string): NameOf {
-  const subjects = [...NOUNS].flatMap(([folder, noun]) =>
-    namesBelow(store, folder).map((subject) => ({
-      text: `${noun} ${subject}`,
-      all: CampaignFiles.below(store, folder, subject).map(({ path, name }) => ({
-        path,
-        began: begun(name),
-      })),
-    })),
-  );
-  const known = new Map<string, ReadonlyMap<string, string>>();
-  return ({ workload, name, original }) => {
-    const [time, suffix] = [begun(name), original === undefined ? "" : " (shrunk)"];
-    for (const { text, all } of subjects)
-      for (const { path } of all.filter(({ began }) => began <= time).slice(0, OVERLAPPING)) {
-        const titles = known.get(path) ?? titlesIn(path);
-        known.set(path, titles);
-        const title = titles.get(original ?? "") ?? titles.get(`${workload}/${name}`);
-        if (title !== undefined)
-          return {
-            title: (title || workload) + suffix,
-            campaign: { text, href: campaignAddress(store, path) },
-          };
-      }
-    return { title: workload + suffix, campaign: undefined };
+export function runRows(store: string): (run: ListedRun) => RunRow {
+  const known = new Map<string, Members>();
+  return (run) => {
+    const { workload, name, original } = run;
+    const path = `${workload}/${name}`;
+    const { campaign, scenario } = RunDirectory.find(join(store, path))?.context() ?? {};
+    const directory = campaign && folderBelow(store, ...campaign.split("/"));
+    const members = directory ? known.getOrInsertComputed(directory, membersOf) : undefined;
+    const test = members?.tests.get(original ?? "") ?? members?.tests.get(path);
+    return {
+      ...run,
+      path,
+      title: (test ?? scenario?.name ?? workload) + (original === undefined ? "" : " (shrunk)"),
+      campaign: directory
+        ? { text: campaignName(campaign), href: campaignAddress(store, directory) }
+        : undefined,
+      findings: run.state === "invalid" ? (members?.findingsOf(path, test) ?? []) : [],
+      href: address("runs", workload, name, ""),
+      began: begun(name),
+    };
   };
 }
 
-/** The test or configuration of each run of a campaign, by the run's path in the store; "" if it has neither. */
-function titlesIn(directory: string): ReadonlyMap<string, string> {
+/** What a campaign knows of its runs, each by its path in the store. */
+interface Members {
+  /** The test or the configuration. */
+  readonly tests: ReadonlyMap<string, string>;
+  /** The ids of the findings that a failing run shows. */
+  findingsOf(path: string, test: string | undefined): readonly string[];
+}
+
+function membersOf(directory: string): Members {
   const campaign = openCampaign(directory);
-  const ofFindings = (campaign?.kind.findings(campaign.outcome) ?? [])
+  const pathOf = (report: string): string => namesOfRun(report).join("/");
+  const findings = (campaign?.kind.findings(campaign.outcome) ?? [])
     .flatMap((each) => [each, ...(each.onRealBackends ?? [])])
-    .flatMap(({ stored, shrunk, cells = [] }) =>
-      [stored, shrunk].map((run) => [run?.report, (cells.length === 1 && cells[0]) || ""] as const),
-    );
-  const all = [...ofFindings, ...(campaign?.kind.reports?.(campaign.outcome) ?? []), ...ofTrials(directory)];
-  return new Map(all.flatMap(([report, title]) => (report ? [[namesOfRun(report).join("/"), title]] : [])));
+    .map(({ id, stored, shrunk, cells = [] }) => ({
+      id,
+      cells,
+      runs: [stored, shrunk].flatMap((run) => (run ? pathOf(run.report) : [])),
+    }));
+  const named = [...(campaign?.kind.reports?.(campaign.outcome) ?? []), ...ofTrials(directory)];
+  return {
+    tests: new Map([
+      ...findings.flatMap(({ runs, cells: [test, other] }) =>
+        test && !other ? runs.map((run) => [run, test] as const) : [],
+      ),
+      ...named.flatMap(([report, test]) => (report ? [[pathOf(report), test] as const] : [])),
+    ]),
+    findingsOf(path, test = "") {
+      // If a test has several findings, only their own runs are known to show them.
+      const ofTest = findings.filter(({ cells }) => cells.includes(test));
+      const shown = ofTest.length === 1 ? ofTest : findings.filter(({ runs }) => runs.includes(path));
+      return shown.flatMap(({ id }) => id || []);
+    },
+  };
 }
 
 /** A night has its trials before it has a summary. Few of them were stored, and only those are parsed. */

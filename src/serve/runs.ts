@@ -1,102 +1,111 @@
-/** Searches the runs of a store. */
+/** Searches and sorts the runs of a store. */
 
+import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import type { RunRow, RunSearch } from "../../reports/serve/runs.ts";
+import { unlessThrown } from "../../core/attempt.ts";
+import { orderOf } from "../../reports/browser/order.ts";
+import { COLUMNS, type RunQuery, type RunRow, type RunSearch } from "../../reports/serve/runs.ts";
 import type { Project } from "../project/config.ts";
-import { begun, type ListedRun, type RunList, STATES } from "../store/run-list.ts";
-import { address } from "./addresses.ts";
-import { type NameOf, runNames } from "./run-names.ts";
-
-/** A search filter. A field that is missing or "" matches all runs. */
-interface Filter {
-  readonly workload?: string;
-  readonly verdict?: string;
-  readonly system?: string;
-  readonly place?: string;
-  readonly bug?: string;
-  /** Text to find in the headline, the summary, the name, the bug, the test or the study, ignoring case. */
-  readonly text?: string;
-}
-export const FILTERS = ["workload", "verdict", "system", "place", "bug", "text"] as const;
+import { readPart } from "../store/run-files.ts";
+import { type ListedRun, type RunList, STATES } from "../store/run-list.ts";
+import { runRows } from "./run-names.ts";
 
 const PER_PAGE = 100;
 /** How many runs are read before other requests get a turn. A search may have to read tens of thousands. */
 const TURN = 20;
+/** The size limit for a plan or a result. A longer one is truncated, and then fails to parse. */
+export const MOST_BYTES = 1 << 26;
 
-/** `number` counts the pages from 1. */
+/** `page` counts from 1. */
 export async function searchRuns(
   runs: RunList,
   project: Project,
-  filter: Filter,
-  number: number,
+  query: RunQuery,
+  page: number,
   size = PER_PAGE,
 ): Promise<RunSearch> {
-  const nameOf = runNames(runs.store);
-  const isWanted = (run: ListedRun): boolean => matchesFilter(run, filter, nameOf);
-  const skipped = (number - 1) * size;
-  const shown: ListedRun[] = [];
+  const rowOf = runRows(runs.store);
+  const column = COLUMNS.find(({ name }) => name === query.sort);
+  const isWanted = (run: ListedRun): boolean => matches(run, query, rowOf, runs.store);
+  const found: ListedRun[] = [];
   const shrunk: ListedRun[] = [];
-  let matches = 0;
   let looked = 0;
-  for (const run of runs.newest(filter.workload || undefined)) {
+  for (const run of runs.newest(query.workload || undefined)) {
     if (++looked % TURN === 0) await setImmediate();
     if (!isWanted(run)) continue;
-    if (isBelowOriginal(run, runs, isWanted)) {
-      shrunk.push(run);
-      continue;
-    }
-    matches++;
-    if (matches > skipped) shown.push(run);
+    (column === undefined && isBelowOriginal(run, runs, isWanted) ? shrunk : found).push(run);
     // One run more than fits shows that there is another page.
-    if (shown.length > size) break;
+    if (column === undefined && found.length > page * size) break;
   }
-  const rows = shown
-    .slice(0, size)
-    .flatMap((run) => [run, ...shrunk.filter(({ original }) => original === `${run.workload}/${run.name}`)]);
-  const turn = (to: number): string =>
-    `/runs/?${new URLSearchParams([...Object.entries(filter), ["page", String(to)]])}`;
+  const texts = column && found.map((run) => column.textOf(rowOf(run)));
+  const sorted = texts
+    ? orderOf(texts, query.order === "descending").map((i) => found[i] as ListedRun)
+    : found;
+  const compared = runs.at(query.compare);
   return {
-    rows: rows.map((run) => rowOf(run, nameOf)),
-    filter: { ...filter },
+    rows: sorted
+      .slice((page - 1) * size, page * size)
+      .flatMap((run) => [run, ...shrunk.filter(({ original }) => original === `${run.workload}/${run.name}`)])
+      .map(rowOf),
+    query,
     menus: {
       workload: runs.workloads(),
       verdict: STATES,
       system: project.systems.map(({ name }) => name),
       place: project.backends.map(({ name }) => name),
     },
-    newer: number > 1 ? turn(number - 1) : undefined,
-    older: shown.length > size ? turn(number + 1) : undefined,
+    page,
+    hasMore: found.length > page * size,
+    compared: compared && rowOf(compared),
   };
 }
 
 /** A run is shrunk after it was made, so a list that has the original has met the shrunk run by then. */
 function isBelowOriginal(run: ListedRun, runs: RunList, isWanted: (run: ListedRun) => boolean): boolean {
-  const original = runs.originalOf(run);
+  const original = runs.at(run.original);
   return original?.workload === run.workload && original.original === undefined && isWanted(original);
 }
 
-export function rowOf(run: ListedRun, nameOf: NameOf): RunRow {
-  return {
-    ...run,
-    ...nameOf(run),
-    href: address("runs", run.workload, run.name, ""),
-    began: begun(run.name),
-  };
+/** Each word of the text must be a verdict, a setting such as `nodes=3`, or a part of what the list shows or of a fault. */
+function matches(
+  run: ListedRun,
+  { verdict, system, place, text = "" }: RunQuery,
+  rowOf: (run: ListedRun) => RunRow,
+  store: string,
+): boolean {
+  if (
+    (verdict && run.state !== verdict) ||
+    (system && run.system !== system) ||
+    (place && run.place !== place)
+  )
+    return false;
+  const words = text.toLowerCase().match(/\S+/g);
+  if (words === null) return true;
+  const row = rowOf(run);
+  const shown = COLUMNS.map(({ textOf }) => textOf(row));
+  const all = spaced([...shown, row.path, run.headline, run.summary, ...run.faults].join("\n").toLowerCase());
+  return words.every((word) => {
+    if (STATES.some((state) => state === word)) return run.state === word;
+    const isSetting = /^[a-z][\w.]*=./.test(word);
+    return (
+      (isSetting && hasSetting(join(store, row.path), word)) || (!isSetting && all.includes(spaced(word)))
+    );
+  });
 }
 
-function matchesFilter(
-  run: ListedRun,
-  { verdict, system, place, bug, text }: Filter,
-  nameOf: NameOf,
-): boolean {
-  const names = ({ title, campaign } = nameOf(run)): string[] => [title, campaign?.text ?? ""];
-  const has = (wanted: string | undefined, ...where: readonly string[]): boolean =>
-    !wanted || where.some((words) => words.toLowerCase().includes(wanted.toLowerCase()));
-  return (
-    (!verdict || run.state === verdict) &&
-    (!system || run.system === system) &&
-    (!place || run.place === place) &&
-    has(bug, run.bug) &&
-    (has(text, run.headline, run.summary, run.name, run.bug) || has(text, ...names()))
-  );
+/** With it, "split-brain" finds "split brain". */
+function spaced(text: string): string {
+  return text.replaceAll("-", " ");
+}
+
+/** `setting` is in lower case, and may leave out the groups before its name. */
+function hasSetting(directory: string, setting: string): boolean {
+  const within = (value: unknown, path: string): boolean =>
+    typeof value === "object" && value !== null
+      ? Object.entries(value).some(([name, each]) =>
+          within(each, Array.isArray(value) ? path : `${path}.${name}`),
+        )
+      : `${path}=${value}`.toLowerCase().endsWith(`.${setting}`);
+  const plan = readPart(join(directory, "plan.json"), 0, MOST_BYTES);
+  return unlessThrown(() => within(JSON.parse(String(plan)), ""), false);
 }

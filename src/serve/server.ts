@@ -8,7 +8,6 @@ import type { Project } from "../project/config.ts";
 import { repeatLine } from "../run/repeat-line.ts";
 import { natural } from "../settings/numbers.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { comparisonPage } from "./comparison.ts";
 import { Replays } from "./replays.ts";
 
 export interface ServeFlags {
@@ -44,7 +43,6 @@ export async function startServer(
       const directory = RunDirectory.open(path);
       return repeatLine(directory.plan(), directory, project);
     },
-    compare: comparisonPage,
   });
   const server = serve({ fetch: app.fetch, hostname: host, port: portOf(port) }) as Server;
   await listening(server, host, port);

@@ -74,7 +74,15 @@ import { MIGRATIONS } from "./migrations/table.ts";
 import { readPart, writeWhole } from "./run-files.ts";
 import { restored } from "./secrets/references.ts";
 import { readText } from "./settings-file.ts";
-import { maskedWithin, parseStored, readJson, readStored, storedText, writeStored } from "./stored-json.ts";
+import {
+  maskedWithin,
+  parseStored,
+  readJson,
+  readStored,
+  regularText,
+  storedText,
+  writeStored,
+} from "./stored-json.ts";
 import { keepOriginal } from "./stored-page.ts";
 import { parseStoredPlan } from "./stored-plan.ts";
 
@@ -372,10 +380,12 @@ export class RunDirectory {
     return RelatedRuns.parse(unlessThrown(() => this.#read("related", readText)) ?? {});
   }
 
-  /** Records that the run is part of the campaign in this directory, unless that is no campaign of the run's store. */
-  joinCampaign(directory: string): void {
+  /** Records that the run is part of the campaign in this directory. False if that is no campaign of the run's store. */
+  joinCampaign(directory: string): boolean {
     const campaign = slashed(relative(this.location.store, realpathSync(directory)));
-    if (Context.safeParse({ campaign }).success) this.#write("context", { ...this.context(), campaign });
+    const { success } = Context.safeParse({ campaign });
+    if (success) this.#write("context", { ...this.context(), campaign });
+    return success;
   }
 
   writeScenario(scenario: Context["scenario"]): void {
@@ -384,7 +394,7 @@ export class RunDirectory {
 
   /** What the run is part of, if anything. */
   context(): Context {
-    return unlessThrown(() => this.#read("context", readText)) ?? {};
+    return unlessThrown(() => this.#read("context", regularText)) ?? {};
   }
 
   /** The plan, for reading only: to be run again, it has to pass the gate. Throws UsageError. */

@@ -30,6 +30,7 @@ export interface ListedRun {
   readonly place: string;
   /** The planted bug, or "". */
   readonly bug: string;
+  readonly faults: readonly string[];
 }
 
 /** Matches the names that RunDirectory gives to runs. */
@@ -76,9 +77,9 @@ export class RunList {
     return isThere && NAME.test(name) ? this.#read(workload, name) : undefined;
   }
 
-  /** Undefined if it was not shrunk from a run that is still there. */
-  originalOf({ original }: ListedRun): ListedRun | undefined {
-    const [workload, name] = original?.split("/") ?? [];
+  /** The same, for a path such as "register/2030-01-31-120059-seed1". */
+  at(path: string | undefined): ListedRun | undefined {
+    const [workload, name] = path?.split("/") ?? [];
     return workload === undefined || name === undefined ? undefined : this.find(workload, name);
   }
 
@@ -103,6 +104,7 @@ export class RunList {
       system: text(plan.system),
       place: text(plan.place),
       bug: text(plan.bug),
+      faults: Array.isArray(plan.faults) ? plan.faults.map(text) : [],
     };
     // The report is written last.
     if (isInvalid ? headline !== undefined : result !== undefined) this.#known.set(path, run);
@@ -135,7 +137,7 @@ function headOf(file: string): Head | undefined {
   const text = readPart(file, 0, HEAD)?.toString("utf8");
   if (text === undefined) return undefined;
   const whole = text.slice(0, text.lastIndexOf("\n") + 1);
-  const fields = whole.matchAll(/^ {2}"(\w+)": ("(?:[^"\\]|\\.)*"|-?\d+|true|false),?$/gm);
+  const fields = whole.matchAll(/^ {2}"(\w+)": ("(?:[^"\\]|\\.)*"|-?\d+|true|false|\[[^\]]*\]),?$/gm);
   // An escape sequence may be invalid.
   return Object.fromEntries(
     [...fields].map(([, name, value = ""]) => [name, unlessThrown(() => JSON.parse(value)) ?? null]),

@@ -56,7 +56,8 @@ it.each(STORES)("draws every page of %s", async (path) => {
     expect(response.status, address).toBe(200);
     pages.set(address, await response.text());
     for (const [, link] of pages.get(address).matchAll(/<a [^>]*href="(\/[^"#]*)/g))
-      if (!/\/(text|files)\/|\.zip$/.test(link) && !pages.has(textOf(link))) pages.set(textOf(link), "");
+      if (!/\/(text|files)\/|\.zip$|\b(sort|compare)=/.test(link) && !pages.has(textOf(link)))
+        pages.set(textOf(link), "");
   }
   for (const [file, text] of before) {
     const folder = dirname(file);

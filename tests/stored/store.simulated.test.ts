@@ -177,9 +177,8 @@ it("a store is served at the same routes", async () => {
     ["/suites/nightly/", NIGHT],
     [`/${NIGHT}/`, ANOMALY],
   ]);
-  const post = (path: string, form = {}) =>
-    fetch(origin + path, { method: "POST", headers: { origin }, body: new URLSearchParams(form) });
-  const compared = await post(`/runs/${VALID}/compare`, { other: VALID.split("/")[1] });
+  const post = (path: string) => fetch(origin + path, { method: "POST", headers: { origin } });
+  const compared = await fetch(`${origin}/compare?a=${VALID}&b=${VALID}`);
   expect([compared.status, await compared.text()]).toEqual([200, expect.stringContaining("latency")]);
   expect(await post(`/runs/${VALID}/replay`)).toMatchObject({ status: 200, url: `${origin}/replays/1` });
   expect(await post("/replays/1/stop")).toMatchObject({ status: 200, url: `${origin}/replays/1` });

@@ -84,14 +84,28 @@ function testOf(model: Model, term: string): Test {
   };
   if (field !== undefined) return fields[field] as Test;
   const texts = data.texts.map((text) => fits(text));
+  // The first screen writes a value of a key as "r11=12".
+  const [, name, assigned] = /^([^=]+)=(.+)$/s.exec(term) ?? [];
+  const isAssigned = (id: number): boolean =>
+    assigned !== undefined &&
+    data.keys[operations.key[id] as number]?.toLowerCase() === name &&
+    [assigned, `"${assigned}"`].includes(data.texts[operations.input[id] as number]?.toLowerCase() ?? "");
   const sites = data.sites.map((site) => fits(site.join(" ")));
   return (id) => {
+    if (nodesOf(model, id).some((node) => node.toLowerCase() === term)) return true;
     const row = rowOf(model, id);
     if (row !== undefined)
       return (
         [row.text, row.more, ...(row.notes ?? [])].some(fits) || (row.sites ?? []).some((site) => sites[site])
       );
     const values = [operations.input[id], operations.result[id]];
-    return key(id) || f(id) || type(id) || outcome(id) || values.some((value) => texts[value as number]);
+    return (
+      isAssigned(id) ||
+      key(id) ||
+      f(id) ||
+      type(id) ||
+      outcome(id) ||
+      values.some((value) => texts[value as number])
+    );
   };
 }

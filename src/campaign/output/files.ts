@@ -4,7 +4,10 @@ import { slashed } from "../../../cluster/files.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { minute } from "../../../reports/html/format.ts";
 import { labelOf } from "../../findings/words.ts";
+import type { Project } from "../../project/config.ts";
 import { bestEffort } from "../../run/best-effort.ts";
+import { isHeld } from "../../run/held-reports.ts";
+import { storeReport } from "../../run/run-report.ts";
 import { CampaignFiles, type Kept, type Shelf } from "../../store/campaign-files.ts";
 import { type Commit, commitName } from "../../store/commit.ts";
 import { REPORT } from "../../store/night-reports.ts";
@@ -38,13 +41,13 @@ export interface Paths {
 export async function publish<Outcome extends object>(
   shelf: Shelf<Outcome>,
   outcome: Outcome,
-  { store, page }: Pick<Session, "store" | "page">,
+  session: Pick<Session, "store" | "page" | "project">,
   summarize: (outcome: Outcome) => Summary | Promise<Summary>,
 ): Promise<Outcome & Paths> {
   const published = await bestEffort("the page", async () => {
     const summary = await summarize(outcome);
-    const directory = CampaignFiles.make(join(store, shelf.folder, summary.subject), summary.started);
-    const whole = { ...outcome, ...writeSummary(directory, summary, page) };
+    const directory = CampaignFiles.make(join(session.store, shelf.folder, summary.subject), summary.started);
+    const whole = { ...outcome, ...(await writeLinked(directory, summary, session)) };
     directory.writeJson(shelf, whole);
     return whole;
   });
@@ -65,26 +68,39 @@ export function writeSummary(
   const markdown = bestEffort("summary.md", () => directory.write("summary.md", renderMarkdown(summary)));
   const page = bestEffort("the page", () => {
     const files = [join(directory.path, PAGE), copy ?? []].flat();
-    const linked = new Set<string>();
-    const noting: Locate = (path) => {
-      linked.add(path);
-      return locate(path);
-    };
-    for (const file of files) writeWhole(file, pageAt(file, summary, noting));
-    linkRuns(directory, [...linked]);
+    for (const file of files) writeWhole(file, pageAt(file, summary, locate));
     return files.at(-1);
   });
   return { ...(page && { page }), ...(markdown && { markdown }) };
 }
 
-/**
- * Records in the runs of these reports that they are part of this campaign, so that a report which is rendered
- * afterwards links back to it. A run that is part of an earlier campaign stays so.
- */
-export function linkRuns(campaign: CampaignFiles, reports: readonly string[]): void {
+/** Like `writeSummary`, and each report to which the page links then links back to it. */
+export async function writeLinked(
+  directory: CampaignFiles,
+  summary: Summary,
+  { page, project }: Pick<Session, "page" | "project">,
+): Promise<Paths> {
+  const linked = new Set<string>();
+  const paths = writeSummary(directory, summary, page, (path) => {
+    linked.add(path);
+    return path;
+  });
+  await linkRuns(directory, [...linked], project);
+  return paths;
+}
+
+/** Makes the runs of these reports part of this campaign, unless they are part of an earlier one. */
+export async function linkRuns(
+  campaign: CampaignFiles,
+  reports: readonly string[],
+  project: Project,
+): Promise<void> {
   for (const report of reports.filter((path) => basename(path) === REPORT)) {
     const run = RunDirectory.find(dirname(report));
-    if (run?.context().campaign === undefined) unlessThrown(() => run?.joinCampaign(campaign.path));
+    if (run === undefined || run.context().campaign !== undefined) continue;
+    const hasJoined = unlessThrown(() => run.joinCampaign(campaign.path));
+    // A report that was rendered while the campaign ran lacks the link.
+    if (hasJoined && !isHeld(run.file("report"))) await storeReport(run, project, {});
   }
 }
 

@@ -287,7 +287,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
     const { executor, spent, cutoff, begun } = engine;
     const { project, store, queue } = this.#session;
     const done = [...this.#trials.values()];
-    const { suite, commit } = this.#directory;
+    const { suite, commit, path: campaign } = this.#directory;
     this.#session.notify({ kind: "cells", name: suite.name, commit, ids: this.#cells.map(({ id }) => id) });
     this.#progress.start();
     const isElsewhere = queue !== undefined || this.#clusters > 1;
@@ -302,7 +302,8 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
         if ("begun" in news) begun?.add({ ...news.begun, key });
         if ("warning" in news) this.#session.notify({ kind: "warning", message: news.warning });
       };
-      const trial = () => runTrial({ kind: kind.name, task, store }, [kind], project, { cutoff, report });
+      const trial = () =>
+        runTrial({ kind: kind.name, task, store, campaign }, [kind], project, { cutoff, report });
       return JSON.parse((await awaitTrial(trial, cutoff)).result);
     };
     const hands: Hands = {
@@ -311,7 +312,9 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
       simulateAndKeep: (plan) => executor.run(keptSuiteTrial, plan),
       async perform(plan, key) {
         if (key !== undefined) return runHere(realSuiteTrial, plan, key);
-        const again = await unlessOverdue(cutoff, (signal) => runAndStore(plan, project, store, { signal }));
+        const again = await unlessOverdue(cutoff, (signal) =>
+          runAndStore(plan, project, store, { signal, campaign }),
+        );
         if (again === undefined) throw new OutOfTime();
         return keptOf(again);
       },

@@ -99,12 +99,12 @@ export async function concludeSuite(
   const plans = plansOf(suite);
   // A page is sent around, so it does not name the queue.
   const resume = resumeLine("suite", path, plans, { project: session.project });
-  const ofFindings = findingsIn(summary).flatMap(({ stored, shrunk }) => [stored?.report, shrunk?.report]);
-  const linked = [...ofFindings, ...summary.cells.map(({ report }) => report)];
-  linkRuns(
-    directory,
-    linked.filter((report) => report !== undefined),
-  );
+  const ofFindings = findingsIn(summary).flatMap((finding) => [
+    finding.simulated,
+    ...[finding, ...(finding.onRealBackends ?? [])].flatMap(({ stored, shrunk }) => [stored, shrunk]),
+  ]);
+  const linked = [...ofFindings, ...summary.cells].flatMap((each) => each?.report ?? []);
+  await linkRuns(directory, linked, session.project);
   // A night keeps copies of its reports.
   const wereHeld = areReportsHeld();
   await renderHeldReports();

@@ -17,13 +17,12 @@ import type { Spent } from "../../run/cpu-budget.ts";
 import { probeIntervalOf, requireResolution } from "../../run/prober.ts";
 import { requireRunnable, resolve, withDefaults, withSystem } from "../../run/resolve.ts";
 import { whyUnseen } from "../../run/unseen-metrics.ts";
-import type { Shard } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { readNamed } from "../../store/settings-file.ts";
 import type { Campaign, Engine } from "../engine.ts";
 import type { RunNames } from "../executor/moved-run.ts";
 import { clusterJobs } from "../executor/room.ts";
-import type { CampaignKind } from "../lifecycle.ts";
+import { type CampaignKind, type Origin, originOfAll } from "../lifecycle.ts";
 import { type Listed, ListedTrials, listedEntry } from "../listed.ts";
 import { withMeasuredLoad } from "../measured-load.ts";
 import { publish } from "../output/files.ts";
@@ -171,11 +170,11 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
     return { ...stored, study };
   },
   entry: () => listedEntry(Reading),
-  open(settings, session, { shard }) {
+  open(settings, session, origin) {
     const candidates = candidatesIn(settings, session, (plan) => requireRunnable(plan, session.project));
     requireData(settings.study, candidates, session.project);
     RunDirectory.requireWritable(session.store);
-    const tuning = new Tuning(settings, candidates, session, shard);
+    const tuning = new Tuning(settings, candidates, session, origin);
     warnOfFewSeeds(settings.study, session);
     for (const message of idleInStudy(settings.study, candidates, session.project, settings.overrides))
       session.notify({ kind: "warning", message });
@@ -184,11 +183,12 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
     if (tuning.jobs === 1 && (session.jobs ?? 1) > 1) session.notify({ kind: "warning", message });
     return tuning;
   },
-  join: (settings, session) =>
+  join: (settings, session, shards) =>
     new Tuning(
       settings,
       candidatesIn(settings, session, () => {}),
       session,
+      originOfAll(shards),
     ),
 };
 
@@ -267,6 +267,7 @@ export class Tuning
   readonly jobs: number | undefined;
   readonly fewestJobs: number | undefined;
   protected readonly kind = tuneTrial;
+  readonly #started: string | undefined;
   readonly #study: Study;
   readonly #settings: TuneSettings;
   readonly #candidates: readonly Candidate[];
@@ -282,8 +283,9 @@ export class Tuning
   readonly #seconds: number[] = [];
   readonly #running = new Set<Promise<void>>();
 
-  constructor(settings: TuneSettings, candidates: readonly Candidate[], session?: Session, shard?: Shard) {
-    super(shard);
+  constructor(settings: TuneSettings, candidates: readonly Candidate[], session?: Session, origin?: Origin) {
+    super(origin?.shard);
+    this.#started = origin?.started;
     const { study, budget } = settings;
     this.plans = plansOf(study);
     this.budget = budget;
@@ -480,7 +482,10 @@ export class Tuning
       times,
       ...(outOfTime && { outOfTime, scope: withShortage(conclusion.scope, outOfTime) }),
     };
-    return publish(TUNINGS, whole, this.#session, (each) => pageOfTuning(each, project));
+    return publish(TUNINGS, whole, this.#session, async (each) => ({
+      ...(await pageOfTuning(each, project)),
+      ...(this.#started && { started: this.#started }),
+    }));
   }
 
   /** How many runs the study needs until its next look, and how long one takes. */

@@ -8,7 +8,7 @@ import { bestEffort } from "../../run/best-effort.ts";
 import { requireRunnable } from "../../run/resolve.ts";
 import { CampaignFiles } from "../../store/campaign-files.ts";
 import { conduct } from "../engine.ts";
-import { writeSummary } from "../output/files.ts";
+import { writeLinked } from "../output/files.ts";
 import type { Session } from "../session.ts";
 import { candidatesIn, type TuneSettings, Tuning } from "./campaign.ts";
 import type { Conclusion } from "./conclusion.ts";
@@ -103,7 +103,7 @@ export async function confirmed(
   if (markdown !== undefined)
     await bestEffort("the page", async () => {
       const directory = new CampaignFiles(dirname(markdown));
-      writeSummary(directory, await pageOfTuning(whole, session.project), session.page);
+      await writeLinked(directory, await pageOfTuning(whole, session.project), session);
       directory.writeJson(TUNINGS, whole);
     });
   return whole;

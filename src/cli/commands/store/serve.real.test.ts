@@ -113,10 +113,9 @@ it("opens with the latest night once there is one, and everybody can read its pa
   for (const name of ["regressions", /^Nights/, "What fails", /^Findings/, /^Comparisons/, /^Hunts/, /^Runs/])
     await follow(name);
 
-  await page.getByRole("button", { name: "Seed" }).press("Enter");
+  await follow(/^Seed/);
   const seeds = (await page.locator("[data-title=Seed]").allTextContents()).map(Number);
-  const ascending = seeds.toSorted((a, b) => a - b);
-  expect([ascending, ascending.toReversed()]).toContainEqual(seeds);
+  expect(seeds).toEqual(seeds.toSorted((a, b) => a - b));
   for (const name of [/^set$/, "plan.json", /^Studies/, /^2027/]) await follow(name);
   // A study is shown in a sandbox, which must allow this.
   await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "CSV" }).first().click()]);
