@@ -73,7 +73,10 @@ export function explains(pattern: Pattern, { violation, traits, settings, plans 
   );
 }
 
-export function isOfKind(pattern: Pattern, violation: Violation): boolean {
+/** What a pattern says of the violation itself. */
+export type Kind = Pick<Pattern, "signature" | "detail" | "quote">;
+
+export function isOfKind(pattern: Kind, violation: Violation): boolean {
   const { signature, detail, quote } = pattern;
   if (signature === violation.signature && isOfSite(pattern)) return saysAlike(pattern, violation);
   if (violation.formerKinds?.includes(kindOf({ signature, detail }))) return true;
@@ -89,12 +92,12 @@ export function isOfKind(pattern: Pattern, violation: Violation): boolean {
     : message === quoted;
 }
 
-function isOfSite({ signature }: Pattern): boolean {
+function isOfSite({ signature }: Kind): boolean {
   return namesSite({ checker: signature.split(": ")[0] as string });
 }
 
 /** Compares crashes or log entries of one signature. A pattern may have its message only as a `quote`. */
-function saysAlike({ detail, quote }: Pattern, violation: Violation): boolean {
+function saysAlike({ detail, quote }: Kind, violation: Violation): boolean {
   if (detail?.includes(": ")) return detail === violation.detail;
   const [, service, message] = /^(.*?)(?:: (.*))?$/s.exec(violation.detail ?? "") ?? [];
   if (detail !== undefined && service && detail !== service) return false;

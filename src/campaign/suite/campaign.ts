@@ -238,7 +238,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
       this.#due,
       readAccepted(),
       (event) => session.notify(event),
-      (run, violation) => storedHeadline(run, violation, session.project),
+      (run, violations) => storedHeadline(run, violations, session.project),
     );
   }
 

@@ -13,7 +13,7 @@ function progressOf(matrices, { accepted = [], change = (cell) => cell, earlier 
     cells,
     accepted,
     ({ id, state, text }) => lines.push(`${id} ${state}: ${text}`),
-    (run, { failure }) => (run === "too large" ? undefined : `headline of ${failure.anomaly} in ${run}`),
+    (run, [{ failure }]) => (run === "too large" ? undefined : `headline of ${failure.anomaly} in ${run}`),
   );
   for (const each of earlier) progress.absorb(each);
   progress.start();

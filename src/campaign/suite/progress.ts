@@ -28,7 +28,7 @@ interface Track {
 }
 
 /** Reads the headline of a violation from the directory of a stored run. */
-type HeadlineReader = (run: string, violation: Violation) => string | undefined;
+type HeadlineReader = (run: string, violations: readonly Violation[]) => string | undefined;
 
 export class SuiteProgress {
   readonly #suite: Suite;
@@ -192,10 +192,8 @@ export class SuiteProgress {
     const seen = trial.seen?.slice(0, failure.run === undefined ? 1 : undefined) ?? [];
     const all = seen.flatMap(({ violations }) => violations);
     // What a client saw after a broken invariant is not among them, but the invariant's headline describes it.
-    const violation =
-      all.find((each) => signatureOf(each.failure) === signatureOf(failure)) ??
-      all.find((each) => !this.#isExpected(track, signatureOf(each.failure)));
-    return (run && violation && this.#readHeadline(run, violation)) || failure.summary;
+    const failing = all.filter((each) => !this.#isExpected(track, signatureOf(each.failure)));
+    return (run && failing.length > 0 && this.#readHeadline(run, failing)) || failure.summary;
   }
 
   #report(track: Track): void {

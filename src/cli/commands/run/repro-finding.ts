@@ -223,9 +223,13 @@ export async function locatedBy(name: string, command: Command): Promise<Located
 }
 
 /** After a partial fix, the failure may read differently from the finding. The run may show other bugs too. */
-function todaysHeadline(shown: StoredRun, { sighting, foundIn, newFailure }: Answer): string {
-  const violation = foundIn || newFailure ? undefined : sighting?.violation;
-  return (violation && storedHeadline(shown.directory.path, violation, project())) || headlineOf(shown);
+function todaysHeadline(
+  shown: StoredRun,
+  { patterns }: Located["record"],
+  { sighting, foundIn, newFailure }: Answer,
+): string {
+  const kinds = foundIn || newFailure || !sighting ? undefined : [...patterns, sighting.violation];
+  return (kinds && storedHeadline(shown.directory.path, kinds, project())) || headlineOf(shown);
 }
 
 function blocksOf(
@@ -272,7 +276,7 @@ function blocksOf(
   const raised =
     state === "gone" && (raisedLimitOf(record, given, project()) ?? changedOptionsOf(record, given));
   const dropped = state === "there" && !foundIn && droppedSettingsOf(record, given);
-  const title = shown ? todaysHeadline(shown, presence) : headline;
+  const title = shown ? todaysHeadline(shown, record, presence) : headline;
   const [evidence, ...steps] = evidenceBlocks(presence, shown);
   return [
     {
