@@ -339,6 +339,69 @@ it("gives the messages of etcd's streams as data, also their ends", () => {
   ]);
 });
 
+describe("etcd's JSON gateway", () => {
+  const post = (route, body) => `POST /v3/${route} HTTP/1.1\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
+  const reply = (status, body) => `HTTP/1.1 ${status}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
+  const chunked = (...parts) =>
+    `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n${parts.map((part) => `${part.length.toString(16)}\r\n${part}\r\n`).join("")}`;
+  const WATCH = post("watch", '{"createRequest":{"key":"aw==","startRevision":"7","filters":[1]}}');
+  const watch = { type: "watch", keys: { key: "k" }, start: 7, omits: ["del"] };
+
+  function fieldsOf(turns, size = Infinity) {
+    const fields = [];
+    const heard = (message) => fields.push(message.fields);
+    const conversation = new Conversation({ schemas, wantsFields: true, nextExchange: () => 0, heard });
+    turns.map(bytesOf).forEach((bytes, i) => {
+      for (let at = 0; at < bytes.length; at += size)
+        conversation.push(i % 2 === 0 ? "client" : "server", bytes.subarray(at, at + size), undefined);
+    });
+    return fields;
+  }
+
+  it.each([1, Infinity])("gives each response of a watch that has not ended, in pieces of %d", (size) => {
+    const events = chunked(
+      '{"result":{"header":{"revision":"6"},"created":true}}\n{"result":{"header":{"revision":"7"},',
+      '"events":[{"kv":{"key":"aw==","mod_revision":"7"}}]}}\n',
+      '{"error":{"grpc_code":14,"message":"no leader"}}\n',
+    );
+    const put = [
+      post("kv/put", '{"key":"aw==","value":"dg==","lease":0}'),
+      reply("200 OK", '{"header":{"revision":"6"}}'),
+    ];
+    expect(fieldsOf([...put, WATCH, events], size)).toEqual([
+      { type: "put", keys: { key: "k" }, value: "v" },
+      { type: "written", revision: 6 },
+      { ...watch, stream: 1 },
+      { type: "watched", id: 0, revision: 6, events: [], isCreated: true, stream: 1 },
+      { type: "watched", id: 0, revision: 7, events: [{ key: "k", revision: 7 }], stream: 1 },
+      { type: "closed", reason: "no leader", stream: 1 },
+    ]);
+  });
+
+  it("gives a renewal one response, and ends a watch that is refused", () => {
+    const renewed = `${chunked('{"result":{"header":{"revision":"3"},"ID":"255","TTL":"5"}}')}0\r\n\r\n`;
+    expect(
+      fieldsOf([post("lease/keepalive", '{"ID":255}'), renewed, WATCH, reply("503 Down", "{}")]),
+    ).toEqual([
+      { type: "renew", lease: "ff", stream: 0 },
+      { type: "lease", lease: "ff", ttl: 5, revision: 3, stream: 0 },
+      { ...watch, stream: 1 },
+      { type: "closed", reason: "503 Down {}", stream: 1 },
+    ]);
+  });
+
+  it("gives no data for an error, or for a body that is not etcd's", () => {
+    const turns = [post("kv/put", '{"key":7}'), reply("400 Bad Request", '{"header":{"revision":"6"}}')];
+    expect(fieldsOf(turns)).toEqual([undefined, undefined]);
+  });
+
+  it("is read over HTTP/2 too", () => {
+    const request = headers(1, { ":method": "POST", ":path": "/v3/kv/range" });
+    const body = frame(FrameType.data, Flag.endStream, 1, bytesOf('{"key":"aw=="}'));
+    expect(fieldsOf([joined(PREFACE, request, body)])).toEqual([{ type: "get", keys: { key: "k" } }]);
+  });
+});
+
 it("finds a value only as a whole word", () => {
   expect(["id-1", "id-12", "1", "2"].map((value) => mentions("[$1 = 'id-12', $2 = 2]", value))).toEqual([
     false,

@@ -6,6 +6,7 @@
 import type { Decoded } from "../../core/cluster/traffic/decoded.ts";
 import { finished, messageText, summaryOf } from "../../core/cluster/traffic/text.ts";
 import type { MessageFields } from "../../core/result.ts";
+import { withGateway } from "./etcd/gateway.ts";
 import { Http1Parser } from "./http1.ts";
 import { Http2Parser } from "./http2.ts";
 import { MysqlParser } from "./mysql.ts";
@@ -174,8 +175,10 @@ export class Conversation<Tag> {
     const answer = this.#unread.server.toString("latin1", 0, 9);
     const name = Object.entries(OPENINGS).find(([, [whole]]) => whole.test(start))?.[0];
     const output = this.#output;
-    if (name === "http1") return new Http1Parser(output);
-    if (name === "http2") return new Http2Parser(output, this.#listener);
+    const { schemas, wantsFields } = this.#listener;
+    const ofHttp = (): Output => (wantsFields ? withGateway(output, schemas) : output);
+    if (name === "http1") return new Http1Parser(ofHttp());
+    if (name === "http2") return new Http2Parser(ofHttp(), this.#listener);
     if (name === "resp") return new RespParser(output);
     if (name === "postgres") return new PostgresParser(output);
     if (name === "tls") return { read: (side, bytes) => this.#unwrap(side, bytes) };

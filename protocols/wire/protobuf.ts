@@ -4,6 +4,8 @@ import {
   type DescField,
   type DescMessage,
   fromBinary,
+  fromJson,
+  type JsonValue,
   ScalarType,
   toJson,
 } from "@bufbuild/protobuf";
@@ -41,11 +43,16 @@ export class Schemas {
     return messageText(bytes, schema, 0) ?? textOf(bytes);
   }
 
-  /** The same as data, if it is well-formed and its API is one that reports follow. */
-  fields(path: string, side: Side, stream: number, bytes: Buffer): EtcdMessage | undefined {
+  /** The same as data, if it is well-formed and its API is one that reports follow. A gateway sends it as JSON. */
+  fields(path: string, side: Side, stream: number, sent: Buffer | Json): EtcdMessage | undefined {
     const schema = this.#methods.get(path)?.[side];
     if (schema === undefined) return undefined;
-    const decode = (): Json => toJson(schema, fromBinary(schema, bytes), { useProtoFieldName: true }) as Json;
+    const decode = (): Json => {
+      const message = Buffer.isBuffer(sent)
+        ? fromBinary(schema, sent)
+        : fromJson(schema, sent as JsonValue, { ignoreUnknownFields: true });
+      return toJson(schema, message, { useProtoFieldName: true }) as Json;
+    };
     try {
       return etcdMessage(path, side, stream, decode);
     } catch {

@@ -11,9 +11,10 @@ const ROUTE_LENGTH = { longest: 40, shortened: 24 };
 
 export function requestText(request: MessageRecord): string {
   const { what, decoded, to } = request;
+  const ofEtcd = etcdRequestText(request);
+  if (ofEtcd !== undefined) return ofEtcd;
   if (decoded?.protocol === "http") return what.replace(/^\S+ [^\s?]+/, withShortPath);
-  if (decoded?.protocol !== "postgres" && decoded?.protocol !== "mysql")
-    return etcdRequestText(request) ?? what;
+  if (decoded?.protocol !== "postgres" && decoded?.protocol !== "mysql") return what;
   return decoded.operation === "connect" ? `connect to ${to}` : statementOf(what, decoded.protocol);
 }
 

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { parseHistory } from "../../core/history/notation.ts";
+import { etcdMessage } from "../../protocols/wire/etcd/messages.ts";
 import { storyOf } from "../explain/story.ts";
 import { exchange } from "../testdata/calls.ts";
 import { accountLines, lesserSteps } from "./text.ts";
@@ -17,28 +18,27 @@ function decisive(...messages) {
     .map((line) => line.slice(3).trim().replace(/ +/g, " "));
 }
 
-function gateway(from, to, ms, route, request, reply) {
-  const operation = `POST /v3/kv/${route}`;
-  const texts = [`${operation} ${JSON.stringify(request)}`, `200 OK ${JSON.stringify(reply)}`];
-  return exchange(from, to, ms, ...texts, ms + 3, { serves: null }).map((message) => ({
+function etcd(from, to, ms, method, ...bodies) {
+  return exchange(from, to, ms, method, "", ms + 3, { serves: null }).map((message, i) => ({
     ...message,
-    decoded: { ...message.decoded, protocol: "http", operation },
+    decoded: { ...message.decoded, protocol: "grpc" },
+    fields: etcdMessage(`/etcdserverpb.KV/${method}`, i === 0 ? "client" : "server", 0, () => bodies[i]),
   }));
 }
 
 const put = (ms, key, revision) =>
-  gateway("admin-1", "store-2", ms, "put", { key: btoa(key), value: btoa("new") }, { header: { revision } });
+  etcd("admin-1", "store-2", ms, "Put", { key: btoa(key), value: btoa("new") }, { header: { revision } });
 const get = (ms, revision, value = "old") =>
-  gateway(
+  etcd(
     "api-1",
     "store-1",
     ms,
-    "range",
+    "Range",
     { key: btoa("k"), serializable: true },
     {
       header: { revision },
       count: 1,
-      kvs: [{ key: btoa("k"), modRevision: revision, value: btoa(value) }],
+      kvs: [{ key: btoa("k"), mod_revision: revision, value: btoa(value) }],
     },
   );
 

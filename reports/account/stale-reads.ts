@@ -6,15 +6,12 @@ import { serviceName } from "../../core/cluster/traffic/remote-calls.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
-import type { MessageRecord } from "../../core/result.ts";
-import { withGatewayFields } from "../../protocols/wire/etcd/gateway.ts";
 import { covers } from "../../protocols/wire/etcd/keys.ts";
-import { accessesIn, changesIn, etcdFields, isRead } from "../../protocols/wire/etcd/store.ts";
+import { accessesIn, changesIn, etcdFields, isRead, type Recorded } from "../../protocols/wire/etcd/store.ts";
 import { RANK, type Row } from "../explain/row.ts";
 import { stackOf } from "../explain/sender.ts";
 import { rowOf } from "./call-rows.ts";
 import { type Call, isWrite } from "./calls.ts";
-import { etcdReplyText, etcdRequestText } from "./etcd/texts.ts";
 import type { Focus } from "./focus.ts";
 import { pathOf } from "./text.ts";
 
@@ -67,7 +64,7 @@ function reliedOn(calls: readonly Call[], { node, time }: Act, { operations }: F
 
 /** Revisions prove that a read is stale: the store had made a later change to its keys before the read was sent. */
 function staleInEtcd(reads: readonly Call[], calls: readonly Call[], act: Act): StaleRead | undefined {
-  const messages = calls.flatMap(({ request, replies }) => [request, ...replies]).map(withGatewayFields);
+  const messages = calls.flatMap(({ request, replies }) => [request, ...replies]) as Recorded[];
   const accesses = accessesIn(messages);
   const changes = changesIn(messages, accesses);
   const byExchange = groupBy(accesses.filter(isRead), ({ request }) => request.decoded?.exchange);
@@ -115,17 +112,14 @@ function overtaken(reads: readonly Call[], calls: readonly Call[]): StaleRead | 
 export function staleRows({ read, newer, evidence }: StaleRead, focus: Focus): Row[] {
   const row = (call: Call, other: Call | undefined, ...remarks: string[]): Row => {
     const plain = rowOf(call, RANK.essential, focus);
-    const [request, reply] = [call.request, ...call.replies].map(withGatewayFields) as MessageRecord[];
-    const text = (request && etcdRequestText(request)) ?? plain.text;
-    const outcome = (request && reply && !call.fate && etcdReplyText(reply, request)) || plain.outcome;
     const shared = stackOf(other?.request ?? {}).map(pathOf);
     const [site, ...callers] = stackOf(call.request);
     const own =
       site && shared.includes(pathOf(site)) && callers.find((each) => !shared.includes(pathOf(each)));
     return {
       ...plain,
-      text: `to ${call.request.to}: ${text}`,
-      outcome: [outcome, ...remarks].join("; "),
+      text: `to ${call.request.to}: ${plain.text}`,
+      outcome: [plain.outcome, ...remarks].join("; "),
       isWide: true,
       ...(own && { sites: [site, own] }),
     };

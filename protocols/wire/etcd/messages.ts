@@ -72,7 +72,7 @@ type WatchReply = {
   readonly compacted?: number;
 };
 
-/** Watches and renewals share the gRPC `stream` that has this number on their connection. */
+/** Watches and renewals share the `stream` that has this number on their connection. */
 export type EtcdMessage = { readonly stream?: number } & (
   | Step
   | Result
@@ -237,6 +237,11 @@ function methodOf(path: string): string {
   return path.startsWith(PACKAGE) ? path.slice(PACKAGE.length) : "";
 }
 
+/** Whether the method has any number of responses: those of watches and renewals. */
+export function isEtcdStream(path: string): boolean {
+  return STREAMS.includes(methodOf(path));
+}
+
 /** `decode` gives the message in the JSON form of Protocol Buffers. Undefined for other methods and other APIs. */
 export function etcdMessage(
   path: string,
@@ -246,10 +251,10 @@ export function etcdMessage(
 ): EtcdMessage | undefined {
   const method = methodOf(path);
   const message = Object.hasOwn(METHODS, method) ? METHODS[method]?.[side](fields(decode())) : undefined;
-  return message && STREAMS.includes(method) ? { ...message, stream } : message;
+  return message && isEtcdStream(path) ? { ...message, stream } : message;
 }
 
 /** The end of a stream of watches or renewals. */
 export function etcdStreamEnd(path: string, stream: number, reason: string): EtcdMessage | undefined {
-  return STREAMS.includes(methodOf(path)) ? { type: "closed", stream, reason: finished(reason) } : undefined;
+  return isEtcdStream(path) ? { type: "closed", stream, reason: finished(reason) } : undefined;
 }

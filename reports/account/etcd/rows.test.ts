@@ -3,6 +3,7 @@ import { createFileRegistry, fromBinary, fromJson, toBinary } from "@bufbuild/pr
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import { beforeEach, describe, expect, it } from "vitest";
 import { parseHistory } from "../../../core/history/notation.ts";
+import { Conversation } from "../../../protocols/wire/conversation.ts";
 import { etcdStreamEnd } from "../../../protocols/wire/etcd/messages.ts";
 import { Schemas } from "../../../protocols/wire/protobuf.ts";
 import { descriptors } from "../../../systems/etcd/protocol/generated/descriptors.ts";
@@ -125,6 +126,59 @@ function follow(node = "api-2") {
   get(1, node, ROUTES, 6);
   watch(1.1, node, { ...ROUTES, start_revision: 7 }, 6);
 }
+
+/** A call of the JSON gateway, on a connection of its own. The response to a watch does not end. */
+function post(seconds, node, route, request, reply) {
+  const connection = ++exchanges;
+  const conversation = new Conversation({
+    schemas,
+    wantsFields: true,
+    nextExchange: () => connection,
+    heard: ({ tag: [from, to, sent], ...message }) =>
+      messages.push({ ...message, from, to, sent, arrived: sent + 1e6, connection }),
+  });
+  const body = (json) => JSON.stringify(json, inBase64);
+  const chunk = (json) =>
+    `Transfer-Encoding: chunked\r\n\r\n${body(json).length.toString(16)}\r\n${body(json)}\r\n`;
+  const end = "0\r\n\r\n";
+  const response = route === "watch" ? chunk({ result: reply }) : chunk(reply) + end;
+  const time = seconds * 1e9;
+  conversation.push("client", Buffer.from(`POST /v3/${route} HTTP/1.1\r\n${chunk(request)}${end}`), [
+    node,
+    "store-1",
+    time,
+  ]);
+  conversation.push("server", Buffer.from(`HTTP/1.1 200 OK\r\n${response}`), ["store-1", node, time + 2e6]);
+}
+
+describe("a watch through the JSON gateway", () => {
+  beforeEach(() => {
+    post(1, "api-2", "kv/range", ROUTES, at(6));
+    post(
+      1.1,
+      "api-2",
+      "watch",
+      { create_request: { ...ROUTES, start_revision: 7 } },
+      at(6, { created: true }),
+    );
+    post(4, "api-2", "kv/put", { key: "/routes/b", value: "on" }, at(7));
+  });
+
+  it("is opened again after a change", () => {
+    post(5, "api-2", "watch", { create_request: ROUTES }, at(7, { created: true }));
+    expect(account()).toEqual(
+      expect.arrayContaining([
+        "watch /routes/* from now on | no events",
+        "misses revision 7 (put /routes/b): the new watch begins at revision 8",
+      ]),
+    );
+  });
+
+  it("has not ended just because later calls have other connections", () => {
+    expect(account().join()).toContain("it has not received revision 7");
+    expect(account().join()).not.toContain("new connection");
+  });
+});
 
 describe("a watch", () => {
   it("is cancelled by a compaction, on the replica that failed, among others that are well", () => {

@@ -165,7 +165,8 @@ function blame(
 }
 
 function reconnection({ request, end }: Watch, { messages }: Source): Recorded | undefined {
-  if (end !== undefined) return undefined;
+  // A client of the JSON gateway opens other connections while its watch keeps one busy.
+  if (end !== undefined || request.decoded?.protocol !== "grpc") return undefined;
   const used = messages.findLast(({ connection }) => connection === request.connection)?.sent ?? 0;
   return messages.find(
     ({ from, to, sent, connection }) =>
