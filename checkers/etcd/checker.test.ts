@@ -533,6 +533,33 @@ describe("histories of one copy", () => {
     },
   );
 
+  it("name the last revision of a gap that no response accounts for", () => {
+    const request = {
+      key: "\0",
+      end: "\0",
+      start: 2,
+      previous: false,
+      progress: false,
+      fragment: false,
+      filters: [],
+    };
+    const event = { type: "put", key: "a", value: "3", revision: 4, created: 4, version: 1, lease: "" };
+    const responses = [
+      { kind: "created", at: 0, revision: 4, compactRevision: 0, events: [] },
+      { kind: "events", at: 1, revision: 4, compactRevision: 0, events: [event] },
+    ];
+    const history = parseHistory(
+      `1s 0 invoke put {"key":"b","value":"1"}
+       1s 1 invoke put {"key":"c","value":"2"}
+       1s 2 invoke put {"key":"a","value":"3"}
+       2s 2 ok put {"revision":4}
+       3s 3 invoke watch ${JSON.stringify({ watches: [request] })}
+       4s 3 ok watch ${JSON.stringify({ watches: [{ responses, ended: "" }] })}`,
+    );
+    const { anomalies } = recordedWatches().check(history, new Budget(20_000));
+    expect(anomalies).toMatchObject([{ name: "missed event", facts: { revision: 2, lastRevision: 3 } }]);
+  });
+
   it("do not blame watches for members that a refused transaction has divided", () => {
     const asked = {
       key: "a",

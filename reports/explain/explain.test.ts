@@ -11,6 +11,7 @@ import { parseHistory } from "../../core/history/notation.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { event } from "../testdata/trace.ts";
 import type { Explainer } from "./explainer.ts";
+import { statementOf } from "./headline.ts";
 import { eventsIn } from "./row.ts";
 import { sceneOf } from "./scene.ts";
 import { storyOf, storyOfHistory } from "./story.ts";
@@ -298,4 +299,13 @@ it.each([
   ["{a} {keys} {leftNs}", { a: "{keys}", keys: [1, 2], leftNs: 2e9 }, "{keys} 1 and 2 2.0 s"],
 ])("fills %s with %j", (clause, facts, expected) => {
   expect(filled(clause, facts)).toBe(expected);
+});
+
+it.each([
+  [["compare"], "its compare"],
+  [["key", "value"], "its key and value"],
+])("names the fields %j of a request that the log has altered", (fields, words) => {
+  const name = "acknowledged, not carried out as sent";
+  const anomaly = { name, guarantee: "g", explanation: "", witness: [], facts: { request: "txn", fields } };
+  expect(statementOf(anomaly).clause).toBe(`the log holds an acknowledged txn with a change to ${words}`);
 });

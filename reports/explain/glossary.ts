@@ -136,7 +136,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   ],
   "acknowledged, not carried out as sent": [
     "Altered or lost write",
-    "the log holds an acknowledged {request} with other {fields} than were sent",
+    "the log holds an acknowledged {request} with a change to its {fields}",
     "an acknowledged {request} is not in the log as it was sent",
   ],
   "lost element": [
@@ -149,6 +149,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "a watch never received the {change} of {key} at revision {revision}",
     "a watch skipped changes of {key} before revision {upTo}",
     "a watch reached revision {reached} without a change of {key}",
+    "a watch skipped revisions {revision} to {lastRevision}",
     "a watch skipped revision {revision}",
     "a watch reached revision {upTo} without the {change} of instance {instance}",
   ],

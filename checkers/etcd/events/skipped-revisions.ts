@@ -51,13 +51,15 @@ export function checkSkippedRevisions(
         skipped === 1
           ? "Every write that can have made that revision changes only keys that the watch covers"
           : `It had passed ${skipped} revisions of no acknowledged write by then, and only ${skipped - 1} can have changed other keys`;
+      let last = revision;
+      while (last < upTo && !log.accountsFor(last + 1, request)) last++;
       findings.add(
         "missed event",
         "watch: reliable",
         [maker.by.invokeIndex, by.completeIndex],
         () =>
           `a watch of ${who(by)} (${describeRequest(request)}) reached revision ${upTo}, but got no event of revision ${revision}. ${why}.`,
-        { revision, watch: request },
+        { revision, watch: request, ...(last > revision && { lastRevision: last }) },
       );
       break;
     }

@@ -17,9 +17,10 @@ function found(
   facts: Facts,
   text: string,
   notes: Notes = [],
+  time?: number,
 ): Story & { text: string } {
   const witness = [facts.against ?? [], facts.culprit].flat();
-  const anomalies = [{ name, guarantee: "g", explanation: "", witness, facts }];
+  const anomalies = [{ name, guarantee: "g", explanation: "", witness, facts, time }];
   const finding = storyOf({
     history: parseHistory(text),
     trace: [
@@ -70,6 +71,15 @@ describe("a cache that lacks revision 8", () => {
     expect(finding.text).toMatch(/after revision 7.*at revision 8.*at revision 9 instead of 8/);
   });
 
+  it("names all revisions that the watch has skipped", () => {
+    const resumedAt = (start: number) =>
+      stale(...harmless, [4, broken], [6, watch(start, start - 1)]).headline;
+    expect([resumedAt(9), resumedAt(13)]).toEqual([
+      expect.stringContaining("skipped revision 8,"),
+      expect.stringContaining("skipped revisions 8 to 12,"),
+    ]);
+  });
+
   it("blames no break after which the watch resumed in time", () => {
     expect(stale(...harmless).headline).toMatch(/an open watch skipped revision 8/);
   });
@@ -79,6 +89,45 @@ describe("a cache that lacks revision 8", () => {
     expect(stale([6, { ...watch(9, 8), process: 2 }]).title).toBe("Stale cache");
     expect(stale(...harmless, [6, { did: "cache", revision: 9 }]).title).toBe("Stale cache");
   });
+});
+
+it.each([
+  [9, "a watch never received the put of k at revision 8"],
+  [13, "a watch skipped revisions 8 to 12, including the put of k"],
+])("a watch that lacks revision 8 and goes on at %i: %s", (revision, clause) => {
+  const request = { key: "k", end: "", start: 8, filters: [] };
+  const response = {
+    kind: "events",
+    at: 1e9,
+    revision,
+    events: [{ type: "put", key: "k", value: 2, revision }],
+  };
+  const { headline } = found(
+    "watch",
+    "missed event",
+    { against: 0, culprit: 3, key: "k", revision: 8, change: "put", watch: request },
+    `1s 0 invoke put {"key":"k","value":1}
+     1s 0 ok put {"revision":8}
+     2s 1 invoke watch ${JSON.stringify({ watches: [request] })}
+     4s 1 ok watch ${JSON.stringify({ watches: [{ responses: [response], ended: "" }] })}`,
+    [],
+    3e9,
+  );
+  expect(headline).toBe(`Lost watch event: ${clause}`);
+});
+
+it("names all versions for which a one-shot watch came too late", () => {
+  const { headline } = found(
+    "znode-watch",
+    "missed notification",
+    { against: 0, culprit: 3 },
+    "2s 0 invoke write 1\n2s 0 ok write 5\n8s 1 invoke compare null\n8s 1 ok compare null",
+    [
+      [1, { did: "cache", revision: 4 }],
+      [3, { did: "watch", revision: 4, start: 8, head: 7 }],
+    ],
+  );
+  expect(headline).toContain("too late for versions 5 to 7,");
 });
 
 it.each([

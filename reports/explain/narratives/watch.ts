@@ -46,7 +46,9 @@ export const staleMirror: Narrator = ({ run, scene, anomaly, window: { against }
   const { process, node } = look;
   const { start, time } = opened;
   const isLate = start > missed;
-  const skipped = `skipped revision ${missed}, so the client's cache is stale`;
+  // Of a watch that began in time, only this change is known to be lost.
+  const lost = isLate ? stretch("revision", opened.revision + 1, start - 1) : `revision ${missed}`;
+  const skipped = `skipped ${lost}, so the client's cache is stale`;
   if (end === undefined) {
     const watch = eventStep(
       look,
@@ -91,6 +93,11 @@ export const staleMirror: Narrator = ({ run, scene, anomaly, window: { against }
     isComplete: isLate,
   };
 };
+
+/** "revision 48", "revisions 48 to 52" */
+function stretch(noun: string, first: number, last: number): string {
+  return last > first ? `${noun}s ${first} to ${last}` : `${noun} ${first}`;
+}
 
 interface Gap {
   /** The watch that went past the revision. */
@@ -164,7 +171,7 @@ export function changeStep(proof: Operation, key: Json, revision: number): Row {
 
 /** The server went past a revision that the watch had requested. */
 export const skippedEvent: Narrator = ({ run, anomaly, witness, window: { against } }, watch) => {
-  const { key, revision: missed } = anomaly.facts ?? {};
+  const { key, revision: missed, change: kind = "change" } = anomaly.facts ?? {};
   if (watch.f !== "watch" || against === undefined || key === undefined || typeof missed !== "number")
     return undefined;
   const [stream] = streamsOf(run.history, anomaly, watch);
@@ -201,7 +208,10 @@ export const skippedEvent: Narrator = ({ run, anomaly, witness, window: { agains
     `${own ? "A final read repeats the watch: " : ""}${server} delivers ${delivered}${isCompacted ? " without a compaction error" : ""}`,
   );
   const change = changeStep(against, key, missed);
+  // A compaction loses only the delete at its own revision.
+  const isOne = upTo <= missed || anomaly.name !== "missed event";
   return {
+    clause: isOne ? undefined : `a watch skipped revisions ${gap}, including the ${kind} of ${literal(key)}`,
     steps: [
       own ?? openingStep(run, watch, stream),
       { ...change, time: Math.min(change.time, passed.time) },
@@ -291,7 +301,7 @@ export const lateWatch: Narrator = ({ run, witness }) => {
   );
   return {
     title: TITLE,
-    clause: `a one-shot watch was set too late for version ${missed}, so the client's cache is stale`,
+    clause: `a one-shot watch was set too late for ${stretch("version", missed, set.head)}, so the client's cache is stale`,
     steps: [
       eventStep(
         compare,
