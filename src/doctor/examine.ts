@@ -119,7 +119,7 @@ export function supportOf(backend: string, system: string, project: Project): Su
 
 /** The simulator itself notices a missing program only when it starts it. */
 export function checkPrograms({ system, plan, services, costly }: Resolved): void {
-  if (plan.place !== "simulated" || !costly) return;
+  if (plan.place !== "simulated" || !costly || system.places?.simulated !== undefined) return;
   for (const [node, launch] of launchesOf(withPrograms(system), plan)) {
     const { label, definition } = serviceAt(services, node);
     if (launch.isLinux)

@@ -97,6 +97,8 @@ export async function withCallSites(
 }
 
 function mayHaveSites({ system, plan }: Resolved): boolean {
+  // A system with a backend of its own starts its programs by itself, and nothing records their calls.
+  if (system.places?.[plan.place] !== undefined) return false;
   return [...launchesOf(withPrograms(system), plan).values()].some(
     ({ isLinux, project }) => !isLinux || project !== undefined,
   );

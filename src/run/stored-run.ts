@@ -118,7 +118,12 @@ export async function storeCallSites(
     const { result } = directory.read({ history: new History([]), trace: [], messages: [] });
     // The shrunk run shows the same lines, at a small part of the cost.
     if (result === undefined || (result.counts.events > CHEAP && directory.related().shrunk)) return;
-    const traced = await budget.spend((signal) => withCallSites(result, resolved, signal));
+    const traced = await budget
+      .spend((signal) => withCallSites(result, resolved, signal))
+      .catch((error: unknown) => {
+        // The time is up, or the command was interrupted. The report is whole without the lines.
+        if (!(error instanceof UsageError)) throw error;
+      });
     if (traced === undefined) return;
     directory.writeCallSites(traced.messages, traced.files ?? []);
     await storeReport(directory, project, { command: location.repeat });

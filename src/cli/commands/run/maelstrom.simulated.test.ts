@@ -69,6 +69,7 @@ it("a failure is shrunk to a script that the correct node passes, and is checked
     "-w broadcast --node-count 3 --time-limit 10 --rate 10 --nemesis partition --nemesis-interval 1 --seed 1 --shrink-budget 4 -- --bug",
   );
   expect(found.status).toBe(1);
+  expect(found.stderr).not.toContain("warning");
   expect(found.stdout).toMatch(
     /msgs-per-op: [\d.]+ between servers.*\n {2}stable-latencies in ms: 0: \d+, 0.5: \d+, 0.95: .*\nShrunk to/,
   );
