@@ -81,8 +81,8 @@ it(
       found.tracked,
     );
     history.write({ "app/built.mjs": codec("-1") });
-    const { out } = await commandLine.run(found.tracked[0].repro.split(" ").slice(2), { cwd });
-    expect(out).toMatch(/THERE.*settings of suite.yaml/s);
+    const { out } = await commandLine.run([...found.tracked[0].repro.split(" ").slice(2), "-v"], { cwd });
+    expect(out).toMatch(/THERE.*those of suite.yaml/s);
   },
 );
 

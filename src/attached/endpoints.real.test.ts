@@ -165,7 +165,7 @@ const register = ({ http, endpoint }) => ({
 });
 export default defineConfig({ systems: [defineSystem({ name: "toy", clients: { register } })] });`;
 
-it("takes no pass on another cluster for a fix", async () => {
+it("refuses another cluster in the folder that has a finding", async () => {
   const servers = new Servers();
   onTestFinished(() => servers.end());
   servers.write("toy.cjs", LOSSY_SERVER);
@@ -185,10 +185,10 @@ it("takes no pass on another cluster for a fix", async () => {
   expect(status, output).toBe(1);
   const [id] = /F-[\da-f]+/.exec(output) as RegExpExecArray;
 
-  const elsewhere = [2, expect.stringContaining(`found on another cluster (127.0.0.1:${own})`)];
-  expect(await on(other, `repro ${id}`)).toEqual(elsewhere);
-  expect(await on(other, "suite night.json --trials 10")).toEqual(elsewhere);
-  expect((await on(other, "hunt --system toy -w register -f none -d 1 --trials 1"))[1]).not.toContain(id);
+  const refused = [254, expect.stringContaining(`${id} of another cluster (127.0.0.1:${own})`)];
+  for (const line of [`repro ${id}`, "suite night.json", "hunt --system toy -w register -f none -d 1 --trials 1"])
+    expect(await on(other, line)).toEqual(refused);
+  expect((await on(other, "suite night.json --store other"))[0]).toBe(0);
 
   fs.rmSync(join(servers.home, "lossy-own"));
   expect(await on(own, "suite night.json --trials 10")).toEqual([0, expect.stringContaining(id)]);

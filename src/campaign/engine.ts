@@ -10,10 +10,13 @@ import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { ATTACHED } from "../attached/backend.ts";
+import { requireSameCluster } from "../findings/backends/clusters.ts";
 import { isInterrupted } from "../findings/session.ts";
+import { systemOf } from "../registry.ts";
 import type { Spent } from "../run/cpu-budget.ts";
 import { remarksOn } from "../run/remarks.ts";
-import { frameOf } from "../run/resolve.ts";
+import { frameOf, placeIn } from "../run/resolve.ts";
 import { BegunRuns } from "./executor/begun-runs.ts";
 import { type Executor, OutOfTime } from "./executor/executor.ts";
 import { type Needs, openExecutor } from "./executor/open.ts";
@@ -97,6 +100,9 @@ export async function conduct<Entry, Outcome>(
 ): Promise<Outcome> {
   const before = journal?.replay(campaign) ?? { seconds: 0, cpuSeconds: 0 };
   const resumed = campaign.tally.done;
+  const attached = campaign.plans.filter((plan) => placeIn(plan, session.project) === ATTACHED);
+  for (const system of new Set(attached.map((plan) => systemOf(plan, session.project).name)))
+    requireSameCluster(system, session.store, session.project);
   await session.confirm?.(campaign.plans);
   for (const message of new Set(campaign.plans.flatMap((plan) => remarksFor(plan, session))))
     session.notify({ kind: "warning", message });

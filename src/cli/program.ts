@@ -40,6 +40,7 @@ const GROUPS: { readonly [heading: string]: Loaders } = {
     serve: async () => (await import("./commands/store/serve.ts")).serveCommand(),
     save: async () => (await import("./commands/campaign/save.ts")).saveCommand(),
     accept: async () => (await import("./commands/campaign/accept.ts")).acceptCommand(),
+    retire: async () => (await import("./commands/campaign/retire.ts")).retireCommand(),
     worker: async () => (await import("./commands/campaign/worker.ts")).workerCommand(),
     merge: async () => (await import("./commands/campaign/merge.ts")).mergeCommand(),
   },
@@ -69,10 +70,10 @@ const GROUPS: { readonly [heading: string]: Loaders } = {
 };
 
 /** Commands that never run a project's code, and those that are about the built-in store alone. */
-const WITHOUT_CODE = ["accept", "save", "init", "compare", "compat", "export", "preflight", "kv"];
+const WITHOUT_CODE = ["accept", "retire", "init", "compare", "compat", "export", "preflight", "kv"];
 const BUILT_IN = ["demo", "repro"];
-/** The commands for a cluster that is up need no project, so `up` opens it only to start a cluster. */
-const OPENING_ITSELF = ["up"];
+/** The commands for a cluster that is up need no project, so `up` opens it only to start a cluster, and `save` only for a run. */
+const OPENING_ITSELF = ["up", "save"];
 
 /**
  * What a terminal shows while the command of these words has nothing more exact to say. A node of the built-in store

@@ -1,8 +1,8 @@
 /** From the record of a finding to its entry in the file of accepted ones. */
 import { UsageError } from "../../core/usage-error.ts";
-import { quote } from "../run/repeat-line.ts";
 import { type Acceptance, writeAccepted } from "./accepted.ts";
 import { type KnownBug, requireBug } from "./set/bug-set.ts";
+import { commandFor } from "./set/save.ts";
 import { widened } from "./severity.ts";
 
 /** What the printed command has in the place of a reason. */
@@ -20,7 +20,7 @@ export function accept(names: readonly string[], reason: string, store: string):
 }
 
 export function acceptCommand(id: string, store: string): string {
-  return `npx faultline accept ${id} --reason ${PLACEHOLDER}${store === "store" ? "" : ` --store ${quote(store)}`}`;
+  return commandFor("accept", [id, "--reason", PLACEHOLDER], store);
 }
 
 /** An entry has one plan, which is a script if the finding has one. */

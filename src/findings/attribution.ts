@@ -1,11 +1,8 @@
 /**
- * Decides which violations show that a bug is still there, and remembers the others with the findings that explain them.
- *
- * A violation counts if it breaks the bug's guarantee, unless another finding explains it. That finding must be accepted,
- * or its own script must not pass. Otherwise two findings with one partial fix could each be blamed for the other.
+ * Decides which violations count when a fix is tested. Each does, unless another finding explains it. That finding must be
+ * accepted, or its own script must not pass. Otherwise two findings with one partial fix could each be blamed for the other.
  */
 import type { PlanInput } from "../../core/plan.ts";
-import { isSameGuarantee } from "./guarantee.ts";
 import { explains } from "./pattern.ts";
 import type { Question } from "./question.ts";
 import { recheck } from "./recheck.ts";
@@ -14,19 +11,11 @@ import type { ReviewSession } from "./session.ts";
 import { readBugs } from "./set/bug-set.ts";
 import { settingsOf } from "./settings.ts";
 import type { Sighting } from "./sightings.ts";
-import { kindOf } from "./violation.ts";
 
 /** The bug that is asked about. */
 type Subject = Pick<Question, "id" | "signatures"> & {
   readonly plan: Pick<PlanInput, "system" | "workload" | "place">;
 };
-
-/** A violation that is not the bug. */
-export interface Other {
-  readonly sighting: Sighting;
-  /** The finding that explains it. Without one, the violation is new. */
-  readonly finding?: string | undefined;
-}
 
 interface Known {
   readonly record: FindingRecord;
@@ -42,7 +31,8 @@ export class Attribution {
   readonly #question: Subject;
   readonly #given: PlanInput;
   readonly #session: ReviewSession;
-  readonly #others = new Map<string, Other>();
+  /** One violation for each other finding that has explained any, by its id. */
+  readonly explained = new Map<string, Sighting>();
   #known: readonly Known[] | undefined;
   #twin: FindingRecord | undefined;
 
@@ -53,54 +43,39 @@ export class Attribution {
     this.#session = session;
   }
 
-  /** One for each finding, and for each kind of violation that is new. */
-  get others(): readonly Other[] {
-    return [...this.#others.values()];
-  }
-
   /** An open finding of another backend that has explained the bug's own violation. The two findings may be one bug. */
   get twin(): FindingRecord | undefined {
     return this.#twin;
   }
 
-  /** The first of the sightings that counts. This may run scripts, so no simulation may be under way in this thread. */
+  /**
+   * The first of the sightings that counts, or rather one that `isOwn`. This may run scripts, so no simulation may be under
+   * way in this thread.
+   */
   async firstCounting(sightings: readonly Sighting[]): Promise<Sighting | undefined> {
-    for (const sighting of sightings) {
-      const isSame = this.#isSame(sighting);
-      const finding = await this.#findingOf(sighting, isSame);
-      if (isSame && finding === undefined) return { ...sighting, given: this.#given };
-      this.#remember({ sighting, finding });
+    for (const sighting of sightings.toSorted((a, b) => Number(this.isOwn(b)) - Number(this.isOwn(a)))) {
+      const finding = await this.#findingOf(sighting);
+      if (finding === undefined) return { ...sighting, given: this.#given };
+      if (!this.explained.has(finding)) this.explained.set(finding, sighting);
     }
     return undefined;
   }
 
-  /** Takes the sighting for another bug, without running anything. */
-  setAside(sighting: Sighting): void {
-    this.#remember({ sighting, finding: this.#explaining(sighting)[0]?.record.id });
-  }
-
-  #remember(other: Other): void {
-    const key = other.finding ?? kindOf(other.sighting.violation);
-    if (!this.#others.has(key)) this.#others.set(key, other);
-  }
-
   /** Whether a sighting is known not to count, without running anything. */
   isForeign(sighting: Sighting): boolean {
-    const isOpen = ({ isAccepted, passes }: Known): boolean => isAccepted || passes === false;
-    return !this.#isSame(sighting) || this.#explaining(sighting).some(isOpen);
+    return this.#explaining(sighting).some(({ isAccepted, passes }) => isAccepted || passes === false);
   }
 
-  #isSame({ violation }: Sighting): boolean {
-    const { signatures, plan } = this.#question;
-    const isBroken = (own: string): boolean =>
-      own === violation.failure.anomaly ||
-      isSameGuarantee(own, violation.signature, plan.workload ?? "", this.#session.project);
-    return signatures.length === 0 || signatures.some(isBroken);
+  /** Whether the bug has shown under the same name. A report may give only the name of its checker. */
+  isOwn({ violation: { signature, failure } }: Sighting): boolean {
+    const { signatures } = this.#question;
+    const names = [signature, failure.anomaly, failure.checker];
+    return signatures.length === 0 || signatures.some((own) => names.includes(own));
   }
 
-  async #findingOf(sighting: Sighting, isDecisive: boolean): Promise<string | undefined> {
+  async #findingOf(sighting: Sighting): Promise<string | undefined> {
     for (const known of this.#explaining(sighting)) {
-      if (known.isAccepted || !isDecisive) return known.record.id;
+      if (known.isAccepted) return known.record.id;
       const { record } = known;
       const terms = { given: this.#given, source: record.id, cpuSeconds: RECHECK_CPU_SECONDS };
       known.passes ??= (await recheck(record, terms, this.#session)).state === "gone";

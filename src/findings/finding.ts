@@ -56,8 +56,6 @@ export interface Retest {
   readonly counts: boolean;
   /** Whether a pass is to be recorded. Under other settings, it says nothing about the finding of another campaign. */
   readonly closes?: boolean;
-  /** Where a suite has those settings. */
-  readonly suite?: FindingRecord["suite"];
 }
 
 export interface Reduction {
@@ -117,7 +115,7 @@ const OnOneBackend = z.object({
   otherSettings: z.string().exactOptional(),
   /** If only its stored steps still fail: the settings, as "path=value", that it was found with and this campaign does not set. */
   formerSettings: z.array(z.string()).readonly().exactOptional(),
-  /** Says that its script has failed with the options of a test that the suite lacks, and how to retire the bug. */
+  /** Says that its script has failed with options that the bug's own test does not give it, and what the user can do. */
   keptOptions: z.string().exactOptional(),
   /** For a store, the lines of a plan file that shows it, with a script by roles if one fails. */
   script: z.array(z.string()).readonly().exactOptional(),
@@ -178,7 +176,7 @@ const OnOneBackend = z.object({
   bisection: Bisection.exactOptional(),
   /** In a suite: true if its matrices list it as `known`. */
   known: z.boolean().exactOptional(),
-  /** In a suite that it keeps from passing: the other suite file that lists it as `known`, and the line to add, in words. */
+  /** In a suite that it keeps from passing: the other matrix that lists it as `known`, and the line to add, in words. */
   knownElsewhere: z.string().exactOptional(),
   /** In a suite on a real cluster: how often its plans failed, of how many runs. */
   failed: z.object({ times: z.number(), of: z.number() }).readonly().exactOptional(),

@@ -1,132 +1,115 @@
-/** What `repro` says of the runs behind its answer. Each function returns whole sentences, one for each line. */
+/** What `repro` says of the runs behind its answer, as labelled lines. */
 import { counted, listed } from "../../reports/html/format.ts";
 import { commitName } from "../store/commit.ts";
 import type { Answer, HuntEvidence } from "./gone.ts";
 import { ASSUMED_SHARE } from "./reproducer.ts";
-import { lapsedInWords, rateInWords, undecidedSteps } from "./words.ts";
+import { lapsedInWords, undecidedSteps } from "./words.ts";
 
-/** How many faults, and how many other violations, are named. */
-const MOST_NAMED = { faults: 5, violations: 3 };
+/** A line without text is not printed. */
+type Line = readonly [label: string, text: string];
 
-/** Of a script that has passed often enough, or that no longer applies. */
-export function passesSentence(answer: Answer): string {
-  const { counted: passes, rate, explored, isFallback } = answer;
-  if (explored !== undefined)
-    return "The steps that showed the bug no longer fit the code, so the hunt's systematic cases ran instead.";
-  const { failed, runs, commit } = rate;
-  const before =
-    failed === 0
-      ? `Their rate with other seeds and timings is not recorded, so 1 failure in ${1 / ASSUMED_SHARE} runs is assumed.`
-      : `${commit ? `At commit ${commitName(commit)}` : "When the bug was last seen"}, they failed in ${failed} of ${runs}.`;
-  const subject = isFallback
-    ? `The bug's ${undecidedSteps(answer)}. Other steps that showed the bug`
-    : "The steps that showed the bug";
-  return `${subject} passed ${counted(passes, "run")}${lapsedInWords(answer)}. ${before}`;
+/** What the runs of the bug's own script have shown. */
+export function scriptLines(answer: Answer): Line[] {
+  const {
+    state,
+    foundIn,
+    newFailure,
+    runs,
+    counted: passes,
+    needed,
+    isFallback,
+    isUnderLoad,
+    why = "",
+  } = answer;
+  const isUndecided = state === "unknown" && newFailure === undefined;
+  const fallback = isFallback ? `the bug's ${undecidedSteps(answer)}, so other steps ran` : "";
+  const outcome = (): string => {
+    if (state === "gone") return passesInBrief(answer);
+    if (isUndecided)
+      return needed > 0 ? `passed ${passes} of the ${needed} runs that it needs; ${before(answer)}` : "";
+    if (foundIn !== undefined) return passes > 0 ? `passed ${counted(passes, "run")}` : "";
+    if (newFailure !== undefined) return `failed in another way within ${counted(runs, "run")}`;
+    const how = isUnderLoad ? "its faults failed under random load" : "failed";
+    return `${how} in run ${runs}${answer.rate.failed > 0 ? `; ${before(answer)}` : ""}`;
+  };
+  return [
+    ["Why", isUndecided ? why : ""],
+    ["Script", outcome()],
+    ["Warning", fallback],
+  ];
 }
 
-/** Of a script that has failed. A run shows only a symptom, which a second bug may have too. */
-export function failureSentences(answer: Answer): string[] {
-  const { runs, rate, isFallback, isUnderLoad } = answer;
-  const what = isUnderLoad ? "faults under random load" : "steps";
-  return [
-    isFallback
-      ? `the bug's ${undecidedSteps(answer)}, but another of its plans broke the same guarantee in run ${runs}`
-      : `the bug's ${what} broke the same guarantee again in run ${runs}${rate.failed > 0 ? `; ${rateInWords(rate)}` : ""}`,
-    "if you have fixed the bug, either the fix is partial, or these steps also show another bug",
-  ];
+function passesInBrief(answer: Answer): string {
+  if (answer.explored !== undefined)
+    return "no longer fits the code, so the hunt's systematic cases ran instead";
+  return `passed ${answer.counted} of ${counted(answer.counted, "run")}${lapsedInWords(answer)}; ${before(answer)}`;
+}
+
+function before({ rate: { failed, runs, commit } }: Answer): string {
+  if (failed === 0) return `its rate is not recorded, so 1 failure in ${1 / ASSUMED_SHARE} runs is assumed`;
+  return `${commit ? `at commit ${commitName(commit)}` : "with the bug"}, it failed ${failed} of ${runs}`;
 }
 
 /** What the hunt has done, or why none ran, and the other violations. */
-export function huntSentences(answer: Answer): string[] {
-  const { state, hunt, whyNoHunt, foundIn, isKept, newFailure, counted: passes } = answer;
-  const others = [...unrepeatedSentences(answer), ...otherSentences(answer)];
-  if (newFailure !== undefined)
-    return [
-      `The steps that showed the bug passed ${counted(passes, "run")}, but a new failure was found: ${newFailure.signature}.`,
-      "No open or accepted finding explains it. If your change did not cause it, run a hunt to record it as a finding.",
-      ...(isKept ? ["The next repro begins with the run that failed."] : []),
-      ...others,
-    ];
-  if (foundIn === "an earlier hunt")
-    return ["Further steps that are stored with this finding still break the same guarantee.", ...others];
-  if (foundIn !== undefined && hunt !== undefined)
-    return [
-      `The steps that showed the bug passed ${counted(passes, "run")}, but a hunt broke the same guarantee within ${counted(hunt.cases + hunt.trials, "run")}.`,
-      "Either the fix is partial, or this is another bug that no finding records.",
-      ...(isKept ? ["The next repro tries these new steps first."] : []),
-      ...others,
-    ];
-  if (state === "there" && isKept) return ["Later nights also repeat the run that has failed.", ...others];
-  if (hunt !== undefined) return [...ofCleanHunt(hunt, state === "gone"), ...others];
-  const isPass = state === "gone" && whyNoHunt !== undefined;
-  return [
-    ...(isPass ? [`The fix may be partial: no hunt looked for other ways to fail, since ${whyNoHunt}.`] : []),
-    ...others,
-  ];
-}
-
-function unrepeatedSentences({ unrepeatedOn }: Answer): string[] {
-  return unrepeatedOn === undefined
-    ? []
-    : [
-        `Nights will not repeat this run on the backend ${unrepeatedOn}, so a night can pass although the failure remains. Test your fix with this command.`,
-      ];
-}
-
-function ofCleanHunt(hunt: HuntEvidence, isPass: boolean): string[] {
-  const { cases, trials, passed, injections, untriedFaults, hasNamedFaults, cutShort, seconds } = hunt;
-  const uncounted = cases + trials - passed.cases - passed.trials;
-  const sizes = [
-    ...(passed.trials > 0 ? [counted(passed.trials, "random run")] : []),
-    ...(passed.cases > 0 ? [counted(passed.cases, "scripted run")] : []),
-  ];
-  if (sizes.length === 0) return [];
-  const where = hunt.isOnlySimulated ? " in the simulator" : "";
-  const gaps = [
-    ...(untriedFaults.length > 0 ? [`Not tested: ${listed(untriedFaults)}.`] : []),
-    ...(uncounted > 0
-      ? [
-          `Not counted: ${counted(uncounted, "run")} in which no fault took effect, or whose verdict was not valid.`,
-        ]
-      : []),
-  ];
-  const longer = `--budget ${Math.max(30, Math.ceil((3 * seconds) / 60))}m`;
-  const remedy = cutShort
-    ? `${cutShort.by} ended the hunt early; raise it to search for longer.`
-    : `To search for longer, use ${longer}.`;
-  return [
-    `${listed(sizes)}${where} did not break the same guarantee${isPass ? " either" : ""}.`,
-    faultsSentence(injections),
-    ...gaps,
-    ...(hasNamedFaults
-      ? [
-          "The hunt kept to the faults of the test or command that found the bug. To try more, list the faults that the system survives in its swarm.faults.",
-        ]
-      : []),
-    ...(isPass ? [`A partial fix can pass this check. ${remedy}`] : []),
-  ];
-}
-
-function faultsSentence(injections: HuntEvidence["injections"]): string {
-  const all = Object.entries(injections).sort(([, a], [, b]) => b - a);
-  if (all.length === 0) return "No fault took effect in those runs.";
-  const total = (some: typeof all): number => some.reduce((sum, [, count]) => sum + count, 0);
-  const named = all.slice(0, MOST_NAMED.faults).map(([fault, count]) => `${fault} x${count}`);
-  const rest = total(all.slice(MOST_NAMED.faults));
-  return `${counted(total(all), "fault")} took effect: ${listed(rest > 0 ? [...named, `${rest} more`] : named)}.`;
-}
-
-function otherSentences({ otherViolations = [], newFailure }: Answer): string[] {
+export function huntLines(answer: Answer, isVerbose = false): Line[] {
+  const { state, hunt, whyNoHunt, foundIn, isKept, newFailure, unrepeatedOn, otherViolations = [] } = answer;
   const known = otherViolations.flatMap(({ finding }) => finding ?? []);
-  const fresh = otherViolations.filter((each) => each.finding === undefined && each !== newFailure);
-  const rest = fresh.length - MOST_NAMED.violations;
-  return [
-    ...(known.length > 0 ? [`Other findings showed too, and do not count here: ${listed(known)}.`] : []),
-    ...fresh
-      .slice(0, MOST_NAMED.violations)
-      .map(({ signature, report }) => `Another new failure: ${signature}${report ? `; see ${report}` : ""}`),
-    ...(rest > 0 ? [`--json lists ${counted(rest, "more violation")}.`] : []),
+  const lines: (Line | false | undefined)[] = [
+    foundIn === "an earlier hunt" && ["Hunt", "the steps that an earlier repro has kept still fail"],
+    foundIn &&
+      hunt && [
+        "Hunt",
+        `found a violation within ${counted(hunt.cases + hunt.trials, "run")}, so the fix is partial or there is another bug`,
+      ],
+    newFailure && [
+      "Changed",
+      `the violation is another one, which no finding explains: ${newFailure.signature}`,
+    ],
+    ...(hunt && !foundIn ? ofCleanHunt(hunt, state === "gone", isVerbose) : []),
+    state === "gone" &&
+      whyNoHunt !== undefined && ["Warning", `no hunt ran, since ${whyNoHunt}, and a partial fix can pass`],
+    unrepeatedOn !== undefined && [
+      "Warning",
+      `nights will not repeat this run on the backend ${unrepeatedOn}, so test your fix with this command`,
+    ],
+    isKept && ["Stored", "later tests of this bug run these steps too"],
+    known.length > 0 && ["Ignored", `the violations of ${listed(known)}`],
   ];
+  return lines.filter((line) => typeof line === "object");
+}
+
+function ofCleanHunt(hunt: HuntEvidence, isPass: boolean, isVerbose: boolean): Line[] {
+  const { cases, trials, passed, injections, untriedFaults, hasNamedFaults, cutShort, seconds } = hunt;
+  const runs = passed.cases + passed.trials;
+  if (runs === 0) return [];
+  const faults = Object.entries(injections).sort(([, a], [, b]) => b - a);
+  const total = faults.reduce((sum, [, count]) => sum + count, 0);
+  const uncounted = cases + trials - runs;
+  const size = `${counted(runs, hunt.isOnlySimulated ? "simulated run" : "run")} with ${counted(total, "fault")}`;
+  const limit = cutShort
+    ? `${cutShort.by} ended the hunt early, and a partial fix can pass`
+    : `a partial fix can pass; to search for longer, add --budget ${Math.max(30, Math.ceil(seconds / 20))}m`;
+  const named = "the hunt had only the faults that found the bug; to try more, list them in swarm.faults";
+  return [
+    [
+      "Hunt",
+      `${size} found no variant of the bug${uncounted > 0 ? `; ${uncounted} more did not count` : ""}`,
+    ],
+    ["Faults", isVerbose ? faults.map(([fault, count]) => `${fault} x${count}`).join(", ") : ""],
+    ["Warning", untriedFaults.length > 0 ? `the hunt did not test ${listed(untriedFaults)}` : ""],
+    ["Warning", hasNamedFaults ? named : ""],
+    ["Warning", isPass ? limit : ""],
+  ];
+}
+
+/** The same without labels. */
+export function passesSentence(answer: Answer): string {
+  const subject = answer.isFallback ? `the bug's ${undecidedSteps(answer)}; another script` : "the script";
+  return `${subject} ${passesInBrief(answer)}`;
+}
+
+export function huntSentences(answer: Answer): string[] {
+  return huntLines(answer).flatMap(([label, text]) => (text === "" ? [] : `${label}: ${text}`));
 }
 
 /** The fields that `--json` has of the hunt. */

@@ -15,7 +15,6 @@ import { shrinkAndStore } from "../run/shrunk-run.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { Attribution } from "./attribution.ts";
 import { type Allowance, exitCodeOf, isGone } from "./gone.ts";
-import { huntSentences } from "./gone-words.ts";
 import { questionOf } from "./question.ts";
 import { recheck } from "./recheck.ts";
 import { type FindingRecord, FindingRecords } from "./records.ts";
@@ -209,14 +208,16 @@ describe("after a fix that breaks another guarantee", () => {
     const { find, ask } = await found();
     const answer = await ask("asserting");
     expect(answer).toMatchObject({ state: "unknown", newFailure, otherViolations: [newFailure] });
-    expect(huntSentences(answer)[0]).toContain(answer.newFailure?.signature);
     expect(exitCodeOf(answer)).toBe(1);
     // These trials leave no room for a hunt.
     expect(exitCodeOf(await ask("asserting", 6))).toBe(1);
     expect(exitCodeOf(await ask("right"))).toBe(0);
-    const { findings } = await find("always asserting", ["kill"]);
+    // The next hunt runs the steps that were kept, and gives their failure a finding of its own.
+    const { findings, earlier } = await find("asserting", ["kill"]);
+    const recorded = [...findings, ...earlier].find(({ signature }) => signature.startsWith("assertions"));
+    expect(recorded).toMatchObject({ state: "new", fails: true });
     const explained = await ask("asserting");
-    expect(explained.otherViolations).toMatchObject([{ finding: findings[0]?.id }]);
+    expect(explained.otherViolations).toMatchObject([{ finding: recorded?.id }]);
     expect(exitCodeOf(explained)).toBe(0);
   });
 

@@ -3,11 +3,11 @@
  * stored runs all come here.
  *
  * The bug's own script has to pass as often as its rate needs, which presence.ts decides. A partial fix gets that far too.
- * So after a few passes, a hunt searches around the bug. The bug is there if the hunt breaks the same guarantee in any way.
- * Nights and `bisect` run only the script, and so only say that it passes.
+ * So after a few passes, a hunt searches around the bug. Nights and `bisect` run only the script, and so only say that it
+ * passes.
  *
- * A fix may also replace the bug with another, such as lost writes with a node that cannot start. So any violation that
- * these runs meet fails the command, unless an open or accepted finding explains it.
+ * What is left of a bug may have another name, and a fix may replace the bug with another. So any violation that these runs
+ * meet fails the command, unless an open or accepted finding explains it.
  */
 import { cpuClock } from "../../cluster/cpu-time.ts";
 import type { PlanInput } from "../../core/plan.ts";
@@ -17,9 +17,9 @@ import { UsageError } from "../../core/usage-error.ts";
 import { isDeterministic } from "../registry.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import type { Spent } from "../run/cpu-budget.ts";
-import { runInMemory, type StoredRun } from "../run/stored-run.ts";
+import { runAndStore, runInMemory, type StoredRun } from "../run/stored-run.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { Attribution, type Other } from "./attribution.ts";
+import { Attribution } from "./attribution.ts";
 import { LaterScripts } from "./later-scripts.ts";
 import { isEqual } from "./pattern.ts";
 import { NO_PLAN } from "./presence.ts";
@@ -54,14 +54,14 @@ export interface Answer extends Rechecked {
   readonly hunt?: HuntEvidence | undefined;
   /** Why no hunt ran. If the state is "gone" all the same, only the script has passed. */
   readonly whyNoHunt?: string | undefined;
-  /** The smallest run of what this hunt has found, or its real run, and whether its script is kept for the next time. */
+  /** The stored run of the `failing` plan, and whether that plan is kept for the next time. */
   readonly shrunk?: StoredRun | undefined;
   readonly isKept?: boolean;
   /** The backend of the run that has failed, if nights cannot repeat that run. */
   readonly unrepeatedOn?: string;
   /** The violations that were met on the way, and that are not this bug. */
   readonly otherViolations?: readonly OtherViolation[];
-  /** Unless the bug is there: the first of those that no finding explains. `failing` is then its plan. */
+  /** The one of those that no finding explains. It may hide the bug, so the state is "unknown". */
   readonly newFailure?: OtherViolation | undefined;
 }
 
@@ -103,44 +103,44 @@ export async function isGone(
 ): Promise<Answer> {
   if (typeof question !== "string") {
     const inquiry = new Inquiry(question, allowance, session);
-    return inquiry.conclude(await inquiry.answer(script));
+    return withOthers(await inquiry.answer(script), inquiry.attribution, session);
   }
   const own = { ...(await script(allowance)), whyNoHunt: question };
   const [first] = own.otherSightings ?? [];
-  if (first === undefined) return own;
+  if (first === undefined || own.state === "there") return own;
   const attribution = new Attribution({ id, signatures: [], plan: first.plans[0] }, first.given, session);
-  for (const sighting of own.otherSightings ?? []) attribution.setAside(sighting);
-  return withOthers(own, attribution.others, session);
+  const other = await attribution.firstCounting(own.otherSightings ?? []);
+  return withOthers(other ? failedWith(own, other, false) : own, attribution, session);
 }
 
 export function exitCodeOf({ state, newFailure }: Answer): 0 | 1 | 2 {
   return newFailure === undefined ? ({ gone: 0, there: 1, unknown: 2 } as const)[state] : 1;
 }
 
-/** A new failure may hide the bug, which is therefore not called gone. */
-async function withOthers(answer: Answer, others: readonly Other[], session: ReviewSession): Promise<Answer> {
-  const otherViolations: OtherViolation[] = [];
-  for (const { sighting, finding } of others) {
-    const { violation, stored, plans } = sighting;
-    const isMissing = (finding ?? stored) === undefined && isDeterministic(plans[0]);
-    const run = isMissing ? await new Simulator(session, 0).store(plans[0]) : stored;
-    otherViolations.push({
-      signature: violation.signature,
-      summary: violation.summary,
-      finding,
-      report: finding === undefined ? run?.report : undefined,
-    });
-  }
-  const position = others.findIndex(isNew);
-  if (answer.state === "there" || position < 0) return { ...answer, otherViolations };
-  const { sighting } = others[position] as Other;
-  return {
-    ...unknown(answer, "a new failure was found"),
-    otherViolations,
-    newFailure: otherViolations[position],
-    failing: sighting.plans[0],
-    shrunk: realRunOf(sighting),
-  };
+async function withOthers(
+  answer: Answer,
+  { explained }: Attribution,
+  session: ReviewSession,
+): Promise<Answer> {
+  const known = [...explained].map(([finding, sighting]) => ({ ...nameOf(sighting), finding }));
+  const { failing, shrunk: stored } = answer;
+  if (answer.newFailure === undefined || failing === undefined) return { ...answer, otherViolations: known };
+  const shrunk =
+    stored ??
+    (isDeterministic(failing) ? await runAndStore(failing, session.project, session.store) : undefined);
+  const newFailure = { ...answer.newFailure, report: shrunk?.report };
+  return { ...answer, shrunk, newFailure, otherViolations: [...known, newFailure] };
+}
+
+function nameOf({ violation: { signature, summary } }: Sighting): OtherViolation {
+  return { signature, summary };
+}
+
+function failedWith(own: Rechecked, sighting: Sighting, isOwn: boolean): Answer {
+  const failure = { sighting, failing: sighting.plans[0], shrunk: realRunOf(sighting) };
+  return isOwn
+    ? { ...own, ...failure, state: "there", why: undefined }
+    : { ...unknown(own, "a new failure was found"), ...failure, newFailure: nameOf(sighting) };
 }
 
 /** A real run cannot be made again, so the run that the hunt has stored is shown. */
@@ -151,40 +151,33 @@ function realRunOf({ plans: [plan], stored }: Sighting): StoredRun | undefined {
   return result && { ...run, result, directory, report: stored.report, repeat: stored.repeat };
 }
 
-function isNew({ finding }: Other): boolean {
-  return finding === undefined;
-}
-
 class Inquiry {
+  readonly attribution: Attribution;
   readonly #question: Question;
   readonly #allowance: Allowance;
   readonly #session: ReviewSession;
   readonly #hunted: PlanInput;
-  readonly #attribution: Attribution;
   readonly #later: LaterScripts;
   /** The runs before the hunt. */
   #runs = 0;
-  /** Whether a new failure has shown before the hunt, in a plan that the next `repro` runs anyway. */
-  #hasFailedBefore = false;
 
   constructor(question: Question, allowance: Allowance, session: ReviewSession) {
     this.#question = question;
     this.#allowance = allowance;
     this.#session = session;
     this.#hunted = huntedPlanOf(question, session.project);
-    this.#attribution = new Attribution(question, this.#hunted, session);
+    this.attribution = new Attribution(question, this.#hunted, session);
     this.#later = new LaterScripts(question.key, session, question.further);
   }
 
   async answer(script: Script): Promise<Answer> {
     const mayRun = (runs: number): boolean =>
       this.#limitAfter(runs) === undefined && !isInterrupted(this.#session);
-    const earlier = await this.#later.test(this.#hunted, this.#attribution, mayRun);
+    const earlier = await this.#later.test(this.#hunted, this.attribution, mayRun);
     if (earlier.sighting !== undefined)
       return {
-        ...there({ ...NO_PLAN, runs: earlier.runs }, earlier.sighting),
+        ...this.#failed({ ...NO_PLAN, why: undefined, runs: earlier.runs }, earlier.sighting),
         foundIn: "an earlier hunt",
-        shrunk: realRunOf(earlier.sighting),
       };
     const { trials, secondsLeft = () => Infinity } = this.#allowance;
     // A rare bug needs many passes, and the hunt does not wait for them. A count of runs must not depend on the machine.
@@ -199,10 +192,9 @@ class Inquiry {
       },
     });
     this.#runs = earlier.runs + own.runs;
-    if (own.state === "there" || own.runs === 0) return own;
+    if (exitCodeOf(own) === 1 || own.runs === 0) return own;
     if (earlier.problem !== undefined) return unknown(own, earlier.problem);
     if (isInterrupted(this.#session)) return unknown(own, "its runs were interrupted");
-    this.#hasFailedBefore = this.#attribution.others.some(isNew);
     const limit = this.#limitAfter(0);
     if (limit !== undefined) return unknown(own, `${limit} left no room for a hunt; raise it`);
     return this.#afterHunt(own, isPostponed && own.state === "unknown" ? script : undefined).catch(
@@ -217,21 +209,16 @@ class Inquiry {
     );
   }
 
-  /** The script may also break the bug's guarantee under another name. */
+  /** The script may also fail in another way. */
   async #play(script: Script, limits: Parameters<Script>[0]): Promise<Answer> {
     const own = await script(limits);
-    const renamed =
-      own.state === "there" ? undefined : await this.#attribution.firstCounting(own.otherSightings ?? []);
-    return renamed === undefined ? own : there(own, renamed);
+    const other =
+      own.state === "there" ? undefined : await this.attribution.firstCounting(own.otherSightings ?? []);
+    return other === undefined ? own : this.#failed(own, other);
   }
 
-  /** Keeps the plan of a new failure, since the next hunt may miss it. No finding is recorded that could excuse it. */
-  async conclude(own: Answer): Promise<Answer> {
-    const answer = await withOthers(own, this.#attribution.others, this.#session);
-    const { newFailure, failing, hunt } = answer;
-    return newFailure && failing && hunt && !this.#hasFailedBefore
-      ? { ...answer, isKept: this.#later.keep(failing, this.#hunted) }
-      : answer;
+  #failed(own: Rechecked, sighting: Sighting): Answer {
+    return failedWith(own, sighting, this.attribution.isOwn(sighting));
   }
 
   /** The flag whose limit is reached after so many further runs. */
@@ -247,8 +234,8 @@ class Inquiry {
     if (isInterrupted(this.#session))
       return { ...first, state: "unknown", why: "the hunt was interrupted", hunt };
     const own = postponed ? await this.#play(postponed, this.#allowance) : first;
-    if (own.state === "there") return own;
-    const { twin } = this.#attribution;
+    if (exitCodeOf(own) === 1) return own;
+    const { twin } = this.attribution;
     const lack = twin
       ? `${twin.id} still shows the same violation on the backend ${twin.backend}, and may be the same bug; fix or accept that finding first`
       : lackOf(hunt);
@@ -256,8 +243,7 @@ class Inquiry {
     // A fix may remove the very call that a script aims at. The listed cases then stand in for the script.
     const { exploredCase, scriptSteps } = this.#question.plan;
     const isListed = (exploredCase ?? scriptSteps) !== undefined && hunt.doubt === undefined;
-    if (own.isMoot && isListed && !this.#attribution.others.some(isNew))
-      return { ...own, state: "gone", why: undefined, explored: hunt.cases, hunt };
+    if (own.isMoot && isListed) return { ...own, state: "gone", why: undefined, explored: hunt.cases, hunt };
     return { ...own, hunt };
   }
 
@@ -278,25 +264,21 @@ class Inquiry {
           (runs >= LEAST_RUNS.simulated && cpuSeconds >= part * USUAL.cpuSeconds + WARM_UP * (jobs - 1))
         : runs >= LEAST_RUNS.real && seconds >= part * USUAL.realSeconds;
     const budget = secondsLeft && secondsLeft() / (bugs.left + Number(leavesTime));
-    const { failing, ...searched } = await asTask(
-      "searching for other ways to break the same guarantee",
-      () =>
-        search(
-          {
-            input,
-            plan,
-            original,
-            seed: hashLabel(seed, key) % SEEDS,
-            budget,
-            cases: needsAllCases ? "first" : undefined,
-            isOver: (effort) =>
-              (trials ?? budget) === undefined
-                ? isWhole(effort)
-                : this.#limitAfter(effort.runs) !== undefined,
-            firstWanted: (sightings) => this.#attribution.firstCounting(sightings),
-          },
-          this.#session,
-        ),
+    const { failing, ...searched } = await asTask("searching for a variant of the bug", () =>
+      search(
+        {
+          input,
+          plan,
+          original,
+          seed: hashLabel(seed, key) % SEEDS,
+          budget,
+          cases: needsAllCases ? "first" : undefined,
+          isOver: (effort) =>
+            (trials ?? budget) === undefined ? isWhole(effort) : this.#limitAfter(effort.runs) !== undefined,
+          firstWanted: (sightings) => this.attribution.firstCounting(sightings),
+        },
+        this.#session,
+      ),
     );
     const runs = searched.cases + searched.trials;
     const limit = searched.seconds >= (budget ?? Infinity) ? "--budget" : this.#limitAfter(runs);
@@ -308,16 +290,16 @@ class Inquiry {
   async #shrink(own: Rechecked, failing: Sighting): Promise<Answer> {
     if (!isDeterministic(this.#hunted)) {
       const isKept = this.#later.keep(failing.plans[0], this.#hunted);
-      return { ...there(own, failing), shrunk: realRunOf(failing), isKept };
+      return { ...this.#failed(own, failing), isKept };
     }
     const { shrinkBudget = SHRINKING } = this.#session;
     const seconds = Math.floor(Math.min(shrinkBudget, this.#allowance.secondsLeft?.() ?? Infinity));
     const simulator = new Simulator(this.#session, Math.max(0, seconds));
-    const reduction = await simulator.shrink(failing, (each) => this.#attribution.isForeign(each));
+    const reduction = await simulator.shrink(failing, (each) => this.attribution.isForeign(each));
     const small = reduction && (await this.#underSettings(reduction.shrunk));
     const plan = small?.plan ?? failing.plans[0];
     return {
-      ...there(own, failing),
+      ...this.#failed(own, failing),
       failing: plan,
       shrunk: small?.run,
       isKept: this.#later.keep(plan, this.#hunted),
@@ -329,7 +311,7 @@ class Inquiry {
     const plan = withSettings(shrunk.plan, this.#hunted);
     if (isEqual(settingsOf(plan), settingsOf(shrunk.plan))) return { plan, run: shrunk };
     const sightings = sightingsOf(seenIn(await runInMemory(plan, this.#session.project)), plan);
-    return sightings.some((each) => !this.#attribution.isForeign(each)) ? { plan } : undefined;
+    return sightings.some((each) => !this.attribution.isForeign(each)) ? { plan } : undefined;
   }
 }
 
@@ -353,10 +335,6 @@ function lackOf({
   if (cutShort && (missing.length > 0 || !hasTested))
     return `${cutShort.by} ended the hunt before it had tested ${missing.join(", ") || "anything"}; raise it`;
   return hasTested ? undefined : `no run of the hunt tested anything: ${lastProblem}`;
-}
-
-function there(own: Rechecked, sighting: Sighting): Answer {
-  return { ...own, state: "there", why: undefined, sighting, failing: sighting.plans[0] };
 }
 
 /** The reason why the script decided nothing comes first. */

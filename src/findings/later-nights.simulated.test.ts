@@ -96,8 +96,8 @@ it("says only what the script has shown today, and which change the script canno
   const earlier = { headline: "Lost write: as it once read", needless: ["raftkv.preVote=false"] };
   writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, "utf8")), ...earlier }));
   const { out } = await commandLine.run(["repro", first.id], { cwd });
-  expect(out).toMatch(new RegExp(`^THERE  ${first.id} (?!Lost write)`));
-  expect(out).toMatch(/also show another\s+bug.*failed without raftkv.preVote=false/s);
+  expect(out).toMatch(new RegExp(`^THERE  ${first.id} (?!Lost write)`, "m"));
+  expect(out).toMatch(/failed without raftkv.preVote=false/);
 });
 
 it.each([

@@ -1,7 +1,7 @@
 /**
- * The further scripts of a bug: those by which the hunts of `repro` have broken its guarantee after a partial fix or have
- * met a new failure, the other plans that `repro` has seen fail, and those that a newer script has replaced. They are kept in `STORE/findings/later/KEY.json`, apart
- * from the finding's record, since `bisect` asks about one script.
+ * The further scripts of a bug: the plans that `repro` has seen fail after a partial fix, and those that a newer script has
+ * replaced. They are kept in `STORE/findings/later/KEY.json`, apart from the finding's record, since `bisect` asks about one
+ * script.
  */
 import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";

@@ -80,13 +80,13 @@ it("knows a finding as new, ongoing, accepted and gone, and hides no other of it
   expect(await hunt([])).toMatchObject({ status: 0, all: [{ state: "gone" }, { state: "gone" }] });
 });
 
-it("fails for a stored plan that no trial repeats only if the project has the file of accepted findings", async () => {
-  const { home, hunt } = project();
+it("fails for a stored plan that no trial repeats, whatever its flags are", async () => {
+  const { hunt } = project();
   expect(await hunt(["pay"])).toMatchObject({ status: 1 });
-  const again = () => hunt(["rare pay"]);
-  expect(await again()).toMatchObject({ status: 0, all: [{ state: "ongoing", fails: false }] });
-  writeFileSync(join(home, "faultline.accepted.yaml"), "");
-  expect(await again()).toMatchObject({ status: 1, all: [{ state: "ongoing", fails: true }] });
+  expect(await hunt(["rare pay"], "--no-corpus")).toMatchObject({
+    status: 1,
+    all: [{ state: "ongoing", fails: true }],
+  });
 });
 
 it("makes one finding of a bug that several faults and functions lead to", async () => {

@@ -1,40 +1,64 @@
-/** A single run that fails adds its bug to the set that every night tests, as a search does. */
-import type { PlanInput } from "../../core/plan.ts";
-import { playOf } from "../../core/script/play.ts";
-import { bestEffort } from "../run/best-effort.ts";
-import type { ShrunkRun } from "../run/shrunk-run.ts";
+/** Makes a finding of the failure of a stored run, so that it can be saved like any other. */
+import { join } from "node:path";
+import { failureOf } from "../../core/result/failure.ts";
+import { playedFaults } from "../../core/script/play.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { ATTACHED } from "../attached/backend.ts";
+import type { Project } from "../project/config.ts";
+import { allowFlags, projectFlags, quote, repeatLine } from "../run/repeat-line.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { WHOLE } from "../settings/shard.ts";
-import type { TrackedFinding } from "./finding.ts";
+import { planOfStored } from "../store/open-run.ts";
+import { RunDirectory } from "../store/run-directory.ts";
 import { reviewFindings, scopeOf } from "./review.ts";
 import type { ReviewSession } from "./session.ts";
+import { saveCommand } from "./set/save.ts";
+import { withoutSettings } from "./settings.ts";
 import { locationOf, Sightings, seenIn } from "./sightings.ts";
 
-/**
- * `given` is what the user has set. A script or a schedule is left out: the user already has it as a test, and may have
- * chosen faults or expected results that the system was never meant to meet. Resolves to the findings that the run shows.
- */
-export async function recordFailure(
-  run: StoredRun,
-  shrunk: ShrunkRun | undefined,
-  given: PlanInput,
-  started: string,
-  session: ReviewSession,
-): Promise<readonly TrackedFinding[]> {
-  const [{ plan }, seen, play] = [run, seenIn(run), playOf(run.plan)];
-  if (seen === undefined || play.kind !== "load" || play.schedule) return [];
+/** The command that saves the failure of a run, if it can be saved. */
+export function saveCommandOf(run: StoredRun, store: string, project: Project): string | undefined {
+  if (whyUnsavable(run) !== undefined) return undefined;
+  const flags = [...projectFlags(project), ...allowFlags([run.plan], project)];
+  return [saveCommand([quote(run.directory.path)], store), ...flags].join(" ");
+}
+
+function whyUnsavable({ plan, result }: Pick<StoredRun, "plan" | "result">): string | undefined {
+  if (result.validity !== "invalid") return "has no violation; name a run that has failed";
+  return plan.place === ATTACHED
+    ? "ran on an attached cluster, where nights run no stored script; add its settings to your suite instead"
+    : undefined;
+}
+
+/** Resolves to the ids of the findings that the run shows. A shrunk form takes the run's place. Rejects with UsageError. */
+export async function recordRun(path: string, started: string, session: ReviewSession): Promise<readonly string[]> {
+  const named = RunDirectory.open(path);
+  const { original: from, shrunk: to } = named.related();
+  const related = (own: string): RunDirectory => RunDirectory.open(join(named.location.store, own));
+  const original = read(from ? related(from) : named, session);
+  const small = from ? read(named, session) : to ? read(related(to), session) : undefined;
+  const { plan } = original;
+  // A stored plan spells out every default, so what the user has set is what differs from those.
+  const { seed: _, script: __, ...given } = withoutSettings(plan, {}, session.project);
+  const failure = small && failureOf(small.result);
+  const shrunk = small && failure && { ...small, failure, isCutShort: false, runs: 0, cpuSeconds: 0 };
   const sightings = new Sightings();
-  sightings.add(0, plan.workload, plan, { ...seen, stored: locationOf(run), shrunk });
-  const origin = { started, shard: WHOLE };
-  const review = await bestEffort("the finding", async () =>
-    reviewFindings(
-      sightings.all,
-      { ...scopeOf(plan.system, plan.place, given, origin), skipsProof: true },
-      {
-        ...session,
-        shrinkBudget: 0,
-      },
-    ),
-  );
-  return review?.findings ?? [];
+  const seen = seenIn(original);
+  if (seen === undefined) throw new UsageError(`${path} names no violation; make the run again`);
+  sightings.add(0, plan.workload, plan, { ...seen, stored: locationOf(original), shrunk });
+  const scope = scopeOf(plan.system, plan.place, given, { started, shard: WHOLE });
+  // The author of a script or a schedule may have chosen the most that the system is meant to survive.
+  const keepsTimings = (): boolean => playedFaults(plan) !== undefined && !small;
+  const review = await reviewFindings(sightings.all, { ...scope, command: "run", skipsProof: true, keepsTimings }, session);
+  return review.findings.map(({ id }) => id);
+}
+
+function read(directory: RunDirectory, { gate, project }: ReviewSession): StoredRun {
+  const { path } = directory;
+  const admitted = gate.admit(planOfStored(path), path);
+  const { result, ...run } = directory.read();
+  const why = result ? whyUnsavable({ ...run, result }) : "has not finished; name a run that has failed";
+  if (why !== undefined || result === undefined) throw new UsageError(`${path} ${why}`);
+  const repeat = repeatLine(admitted, directory, project);
+  return { ...run, result, directory, report: directory.file("report"), repeat };
 }

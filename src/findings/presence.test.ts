@@ -73,9 +73,7 @@ it("says that another plan ran, only if the first one has decided nothing", asyn
     expect.stringMatching(
       /^its shortest steps decide nothing any more \(.*fault.*\), .* 0 of \d+ runs fail; .*2 of 20/,
     ),
-    expect.stringMatching(
-      /^The bug's shortest steps decide nothing any more \(.*fault.*\)\. Other steps .* 2 of 20\.$/,
-    ),
+    expect.stringMatching(/^the bug's shortest steps decide nothing any more \(.*fault.*\); .* 2 of 20$/),
   ]);
   expect((await wordsAfter("pass")).join(" ")).not.toContain("shortest");
 });

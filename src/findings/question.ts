@@ -21,7 +21,7 @@ export interface Question {
   readonly key: string;
   /** The further scripts of a finding. By default, they are those in that file. */
   readonly further?: readonly StoredPlan[] | undefined;
-  /** The violations that the bug showed as. Without any, every violation counts. */
+  /** The violations that the bug showed as. Without any, every violation is the bug. */
   readonly signatures: readonly string[];
   /** The bug's own script, with today's settings. */
   readonly plan: Plan;

@@ -22,6 +22,9 @@ import { Severity } from "./severity.ts";
 
 const count = z.number().int().min(0);
 
+/** The test that has found a bug: its suite's file, its id, and what `--set` added. */
+export const OwnTest = z.object({ file: z.string(), cell: z.string(), set: z.array(z.string()).default([]) });
+
 const RecordFields = z.object({
   id: FindingId,
   system: z.string(),
@@ -48,15 +51,7 @@ const RecordFields = z.object({
   skipsHunt: z.boolean().optional(),
   /** The start time of the last campaign that ran its script in vain. */
   checked: z.string().optional(),
-  /** The suite file and the cell that have its settings, what `--set` added, and the other cells that had its workload. */
-  suite: z
-    .object({
-      file: z.string(),
-      cell: z.string(),
-      set: z.array(z.string()),
-      beside: z.array(z.string()).optional(),
-    })
-    .optional(),
+  suite: OwnTest.optional(),
   severity: Severity.optional(),
   /** Set once the repository has had a file for it. */
   isSaved: z.boolean().optional(),

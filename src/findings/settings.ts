@@ -77,7 +77,10 @@ export function isCondition(field: string): boolean {
 }
 
 /** The settings, each as "path=value", whose field is wanted. They have not passed the gate. */
-export function planWith(settings: readonly string[], isWanted: (field: string) => boolean): PlanInput {
+export function planWith(
+  settings: readonly string[],
+  isWanted = (_field: string): boolean => true,
+): PlanInput {
   return settings.reduce((plan: PlanInput, setting) => {
     const path = pathOf(setting);
     const text = setting.slice(path.length + 1);
@@ -90,7 +93,7 @@ export function hashOf({ seed: _, ...given }: PlanInput): number {
   return hashLabel(0, JSON.stringify(given));
 }
 
-function pathOf(setting: string): string {
+export function pathOf(setting: string): string {
   return setting.slice(0, setting.indexOf("="));
 }
 

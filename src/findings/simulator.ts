@@ -247,7 +247,7 @@ export class Simulator {
       runReal,
     );
     const under = (each: Sighting): Sighting => ({ ...each, given: terms.given });
-    if (sighting !== undefined)
+    if (sighting !== undefined && attribution.isOwn(sighting))
       return {
         ...own,
         state: "there",
@@ -257,9 +257,10 @@ export class Simulator {
         sighting: under(sighting),
         run,
       };
-    const others = attribution.others.map((other) => under(other.sighting));
+    // A violation of another name gets a finding of its own, so that this bug's acceptance does not cover it.
+    const others = [sighting ?? [], ...attribution.explained.values()].flat().map(under);
     const otherSightings = [...(own.otherSightings ?? []), ...others];
-    const why = problem ?? limit;
+    const why = sighting ? `a further script fails in another way: ${sighting.violation.summary}` : (problem ?? limit);
     return { ...own, otherSightings, ...(why && { state: "unknown", why: own.why ?? why }) };
   }
 

@@ -1,5 +1,5 @@
 /** The tutorial "Test your own store", exactly as it is printed, up to its last step. */
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { Counts } from "../../tests/docs/testing/counts.ts";
@@ -10,7 +10,7 @@ import { patch, shown, tutorialProject } from "./testing/store-tutorial.ts";
 const project = tutorialProject();
 const counts = new Counts();
 
-it("goes from init to a stale read, its report, a scenario, the fix and a pass", async () => {
+it("goes from init to a stale read, its report, a saved bug, the fix and a pass", async () => {
   const lines = shown(/^sh store$/).map((line) => line.trim().replace("npx faultline ", ""));
   const outputs = shown(/^text store$/);
   const [declarations, mistake, fix] = shown(/^diff store$/);
@@ -33,7 +33,8 @@ it("goes from init to a stale read, its report, a scenario, the fix and a pass",
   expect(unprinted(shown(/^text output$/)[0], steps), steps).toEqual([]);
 
   step(2, 0);
-  expect(readFileSync(join(project.home, "scenarios/stale-read.yaml"), "utf8")).toContain("fault: partition");
+  const [saved] = globSync(join(project.home, "faultline.bugs/*"));
+  expect(readFileSync(saved, "utf8")).toContain("fault: partition");
 
   patch(project, "src/server.ts", fix);
   expect(lines[3]).toBe(lines[1]);

@@ -3,7 +3,7 @@
  * script that really fails, and what a night says of earlier nights is true of its own line of commits. This file tests the
  * law for bugs, and `slowdowns.simulated.test.ts` tests it for limits.
  */
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { SuiteOutcome } from "../../src/campaign/suite/conclusion.ts";
 import type { SuiteInput } from "../../src/campaign/suite/suite.ts";
@@ -240,8 +240,7 @@ it.each(Object.entries(REMOVALS))("%s retires no bug", (name, remove) =>
     remove(project);
     if (name !== "a rewritten history") rmSync("store", { recursive: true });
     expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
-    await project.command("save", 0);
-    appendFileSync(`faultline.bugs/${id}.yaml`, "retired: true\n");
+    await project.command(`retire ${id}`, 0);
     expectVerdict(await project.night("whole", { first: LUCKY }), "valid");
     project.commit();
     rmSync("faultline.bugs", { recursive: true });
@@ -329,34 +328,46 @@ it.each([
     const id = await savedBug(project, { place });
     project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true, seeds: [100_000, 200_000] });
     const { out } = await project.command(`repro ${id} --no-hunt --place ${on}`, 1);
-    expect(out.includes(`Nights will not repeat this run on the backend ${on}`), out).toBe(!isKept);
+    expect(out.includes(`nights will not repeat this run on the backend ${on}`), out).toBe(!isKept);
     expectVerdict(await project.night("whole", { first: LUCKY }), isKept ? "invalid" : "valid");
   }),
 );
 
-it("a bug that another suite file lists as known fails only a suite that has a test of its workload", () =>
+it("known holds only in its own matrix, and the night prints the line that another matrix lacks", () =>
   NightlyProject.open(async (project) => {
     await savedBug(project);
-    const [{ signature }] = (await project.night("whole", { first: LUCKY })).tracked;
-    for (const [workload, known, verdict] of [
-      ["set", [], "invalid"],
-      ["set", [signature], "valid"],
-      ["counter", [signature], "invalid"],
-    ] as const) {
-      writeFileSync("other.yaml", JSON.stringify({ name: "other", matrices: [{ name: "m", known }] }));
-      project.writeSuite({ matrices: [{ name: "quick", base: { workload } }] });
-      const printed = expectVerdict(await project.night("whole", { first: LUCKY }), verdict);
-      expect(printed.includes("other.yaml lists"), printed).toBe(workload === "counter");
-      rmSync("store", { recursive: true });
-    }
-    // The line that the output gives is enough, whether the script or a trial has failed.
-    for (const first of [LUCKY, UNLUCKY]) {
-      project.writeSuite({ matrices: [{ name: "quick" }] });
-      const printed = expectVerdict(await project.night("whole", { first }), "invalid");
-      const [, line] = /add to the matrix quick: known: (\[.*?\])/.exec(printed.replace(/\s+/g, " ")) ?? [];
-      project.writeSuite({ matrices: [{ name: "quick", known: JSON.parse(line) }] });
-      expectVerdict(await project.night("whole", { first }), "valid");
-    }
+    const known = (await project.night("whole", { first: LUCKY })).tracked.map(({ signature }) => signature);
+    const night = async (verdict: Verdict, ...matrices: SuiteInput["matrices"]): Promise<string> => {
+      project.writeSuite({ matrices });
+      return expectVerdict(await project.night("whole", { first: LUCKY }), verdict).replace(/\s+/g, " ");
+    };
+    writeFileSync("other.yaml", JSON.stringify({ name: "other", matrices: [{ name: "m", known }] }));
+    await night("invalid", { name: "quick" });
+    const sets = { name: "sets", base: { workload: "set" }, known };
+    await night("invalid", sets);
+    const [, line] = /add to quick: known: (\[.*?\])/.exec(await night("invalid", sets, { name: "quick" })) ?? [];
+    await night("valid", sets, { name: "quick", known: JSON.parse(line) });
+  }));
+
+it("a failed run fails later nights only once it is saved, and until it is retired", () =>
+  NightlyProject.open(async (project) => {
+    const night = async (verdict: Verdict) => expectVerdict(await project.night("whole", { first: LUCKY }), verdict);
+    const bug = { bugs: { counter: 2, set: 0 }, isRare: true };
+    project.writeCode(bug);
+    project.writeSuite({ matrices: [{ name: "m" }] });
+    await project.command(`run --workload counter --faults none --duration 1 --seed ${LUCKY}`, 0);
+    await project.command("save latest", 254);
+    const { out } = await project.command(`run --workload counter --faults none --duration 1 --seed ${UNLUCKY}`, 1);
+    await night("valid");
+    const [, line] = /npx faultline (save .*)/.exec(out) ?? [];
+    const [id] = /F-\w+/.exec((await project.command(line, 0)).out) ?? [];
+    rmSync("store", { recursive: true });
+    await night("invalid");
+    project.writeCode({});
+    await night("valid");
+    project.writeCode(bug);
+    await project.command(`retire ${id}`, 0);
+    await night("valid");
   }));
 
 it("a deleted test is no fix, even if the test beside it gets a new name", () =>
@@ -368,7 +379,7 @@ it("a deleted test is no fix, even if the test beside it gets a new name", () =>
     const { out } = await project.command(`repro ${id} --no-hunt`, 1);
     expect(night.cells.map(({ state }) => state)).toEqual(["valid"]);
     for (const printed of [expectVerdict(night, "invalid"), out])
-      expect(printed.replace(/\s+/g, " ")).toMatch(/no test .* toy.isCareful=false.*"retired: true"/);
+      expect(printed.replace(/\s+/g, " ")).toMatch(/keeps toy.isCareful=false.*faultline retire F-/);
   }));
 
 it("a saved bug is neither hunted nor tolerated by a test that has not found it, nor missed in another folder", () =>
@@ -516,7 +527,7 @@ it.each([
     const [{ id }] = (await project.night("whole", { first: UNLUCKY })).tracked;
     project.writeCode({ bugs: { counter: 1, set: 0 }, isOnlyReal });
     await project.command(`repro ${id} --jobs 1 --trials 40`, 1);
-    expect((await project.command(`repro ${id} --jobs 1`, 1)).out).toContain("Further steps that are stored");
+    expect((await project.command(`repro ${id} --jobs 1`, 1)).out).toContain("an earlier repro has kept");
     expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
     project.writeCode({ isOnlyReal });
     expectVerdict(await project.night("whole", { first: LUCKY }), "valid");

@@ -31,7 +31,7 @@ describe("a drawn script", () => {
     const { path, call } = kv();
     expect(await call(`repro ${DRAWN.finding} --jobs 1`)).toMatchObject({
       status: 1,
-      stdout: expect.stringMatching(/^THERE /),
+      stdout: expect.stringMatching(/^THERE /m),
     });
     writeFileSync(join(path, "bugs.mjs"), "export const bugs = [];");
     expect(await call(`run --plan ${DRAWN.run}/plan.json`)).toMatchObject({ status: 0 });

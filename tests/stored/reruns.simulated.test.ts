@@ -108,7 +108,7 @@ describe("the dense run of 0.8.0", () => {
   it("fails repro of its finding", async () => {
     expect(await dense().call(`repro ${DENSE.finding} --trials 1 --jobs 1`)).toMatchObject({
       status: 1,
-      stdout: expect.stringMatching(/^THERE /),
+      stdout: expect.stringMatching(/^THERE /m),
     });
   });
 

@@ -1,13 +1,10 @@
 /** A hunt as a campaign. Each trial is drawn from the results before it, so its task is recorded when it is begun. */
 
 import { setMaxListeners } from "node:events";
-import { existsSync } from "node:fs";
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { ACCEPTED } from "../../findings/accepted.ts";
 import { hasAccepted, type Scope, scopeOf } from "../../findings/review.ts";
-import { hashOf } from "../../findings/settings.ts";
 import { faultsFor, isDeterministic, lookUp, systemOf } from "../../registry.ts";
 import type { Spent } from "../../run/cpu-budget.ts";
 import { shareOf } from "../../settings/shard.ts";
@@ -337,16 +334,15 @@ function budgetOf({ budget, trials }: HuntSettings, { deterministic }: Space): n
   return budget ?? (trials ? undefined : BUDGET[deterministic ? "simulated" : "real"]);
 }
 
-function huntScope({ input, corpus }: HuntSettings, space: Space, origin: Origin): Scope {
+function huntScope({ input }: HuntSettings, space: Space, origin: Origin): Scope {
   return {
     ...scopeOf(space.system.name, space.place, input, origin),
     command: "hunt",
     shrinks: true,
-    retest({ plans: [{ workload } = {}], given }) {
+    retest({ plans: [{ workload } = {}] }) {
       if (typeof workload === "string" && space.workloads.every(({ name }) => name !== workload))
         return `workload ${workload} was not run`;
-      // Without the file, only its own trials fail a hunt: a script may count on that.
-      return { given: input, counts: corpus && existsSync(ACCEPTED) && given === hashOf(input) };
+      return { given: input, counts: true };
     },
   };
 }

@@ -1,15 +1,13 @@
 /** Gives the failing trials of a suite to the review of findings, which also runs the script of every known bug. */
 
 import { split } from "shlex";
-import { slashed } from "../../../cluster/files.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import { DURABILITY } from "../../../core/result/failure.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
+import { listed } from "../../../reports/html/format.ts";
 import type { Html } from "../../../reports/html/html.ts";
 import { acceptCommand } from "../../findings/accept.ts";
 import type { Acceptance } from "../../findings/accepted.ts";
-import { whyOtherCluster } from "../../findings/backends/clusters.ts";
-import { changedOptionsOf } from "../../findings/changed-checks.ts";
 import type { Retest, TrackedFinding } from "../../findings/finding.ts";
 import { NO_CONDITIONS } from "../../findings/finding.ts";
 import { isSubset } from "../../findings/pattern.ts";
@@ -18,7 +16,7 @@ import { hasSettingsOf } from "../../findings/review/recall.ts";
 import { reviewFindings, type Scope } from "../../findings/review.ts";
 import { isInterrupted } from "../../findings/session.ts";
 import { type KnownBug, readBugs } from "../../findings/set/bug-set.ts";
-import { retirementOf } from "../../findings/set/save.ts";
+import { commandFor } from "../../findings/set/save.ts";
 import { hashOf, planWith, settingsOf } from "../../findings/settings.ts";
 import { isNamed, violationsOf } from "../../findings/violation.ts";
 import { isDeterministic, systemOf } from "../../registry.ts";
@@ -26,18 +24,7 @@ import { bestEffort } from "../../run/best-effort.ts";
 import { hasOwnTimings } from "../../scenarios/scenario.ts";
 import { problemOf } from "../../store/stored-json.ts";
 import { withCommits } from "./bugs/appeared.ts";
-import {
-  homeOf,
-  keptBy,
-  keptInWords,
-  plantedIn,
-  settingsFor,
-  standInsFor,
-  type Written,
-  wasDeclaredIn,
-  withPlantedBug,
-} from "./bugs/home.ts";
-import { knownElsewhere, otherSuites } from "./bugs/other-suites.ts";
+import { keptInWords, mayShow, type ScriptSettings, scriptSettings, type Written } from "./bugs/own-test.ts";
 import { type ScriptPasses, stepFor } from "./bugs/results.ts";
 import { ScriptRuns } from "./bugs/script-runs.ts";
 import { sightingsIn } from "./bugs/sightings.ts";
@@ -151,11 +138,10 @@ class SuiteReview {
       const its = failing.filter((trial) => shownIn(trial)?.some(({ id }) => id === finding.id));
       const isKnown = its.every((trial) => isTolerated(cellOf(trial), trial, shownIn(trial), finding.id));
       const failed = !isDeterministic(part) && { failed: failedIn(its) };
-      const tracked = inCells({ ...finding, ...failed }, its.map(cellOf), isKnown);
-      this.#tracked.push(this.#withOtherSuite(tracked, part));
+      this.#tracked.push(inCells({ ...finding, ...failed }, its.map(cellOf), isKnown));
     }
-    this.#tracked.push(...earlier.map((finding) => this.#withOtherSuite(this.#placed(finding, part), part)));
-    this.#quiet.push(...quiet.map((finding) => this.#placed(finding, part)));
+    this.#tracked.push(...earlier.map((finding) => this.#placed(finding)));
+    this.#quiet.push(...quiet.map((finding) => this.#placed(finding)));
   }
 
   result(): Reviewed & { readonly pictures: ReadonlyMap<string, Html> } {
@@ -165,7 +151,7 @@ class SuiteReview {
       ? []
       : this.#scripts.bugs.filter(({ record }) => !reported.has(record.id));
     const untested = missed.map(({ record, acceptance }) => {
-      const { id, headline, patterns, first, last, campaigns, trials, system, backend } = record;
+      const { id, headline, patterns, first, last, campaigns, trials } = record;
       const finding: TrackedFinding = {
         id,
         state: "unconfirmed",
@@ -180,7 +166,7 @@ class SuiteReview {
         fails: false,
         ...(acceptance && { accepted: acceptance.reason }),
       };
-      return this.#placed(finding, { system, place: backend });
+      return this.#placed(finding);
     });
     const all = [...this.#tracked, ...untested];
     const tracked = this.#terms.isWhole ? withCommits(all, this.#directory) : all;
@@ -195,9 +181,10 @@ class SuiteReview {
     return this.#cells.filter((cell) => this.#partOf(cell).system === system);
   }
 
-  #homeOf(record: FindingRecord): Written | undefined {
-    const isOwnSuite = record.suite?.file === this.#directory.origin;
-    return homeOf(record, this.#cellsOf(record.system), isOwnSuite ? this.#cells : undefined);
+  #settingsFor(record: FindingRecord): ScriptSettings {
+    const { suite, origin: file } = this.#directory;
+    const cells = this.#cellsOf(record.system);
+    return scriptSettings(record, { suite, file, cells, assignments: this.#assignments() });
   }
 
   /** How the scripts of the known bugs are run. */
@@ -226,68 +213,47 @@ class SuiteReview {
           bug.record.id,
           losses.map(({ signature }) => signature),
         );
-        const why = found.state === "unknown" ? this.#whyOtherCluster(bug.record) : undefined;
-        return why === undefined ? found : { ...found, why };
+        return found;
       },
       covers: (record) => {
-        const home = this.#homeOf(record);
-        const planted = plantedIn(record);
-        const { bug } = withPlantedBug(home?.given ?? {}, record, this.#cellsOf(record.system));
+        const { own, given } = this.#settingsFor(record);
+        const planted = planWith(record.patterns[0]?.settings ?? []).bug;
         // Without its planted bug, a script may not even reach its situation. A suite's real trial always does.
         const isRealTrial = record.by === "suite" && !isDeterministic({ place: record.backend });
-        if (planted !== undefined && !isRealTrial && bug !== planted) return true;
-        const isWhole = home?.explore === true && home.plan.faults === undefined && home.given.bug === bug;
-        return isWhole && record.plans[0]?.exploredCase !== undefined && this.#validIn(home).length > 0;
+        if (planted !== undefined && !isRealTrial && given.bug !== planted) return true;
+        const isWhole = own?.explore === true && own.plan.faults === undefined && own.given.bug === given.bug;
+        return isWhole && record.plans[0]?.exploredCase !== undefined && this.#validIn(own).length > 0;
       },
     };
   }
 
   #retest(record: FindingRecord): Retest | string {
     const { origin, overrides = [], stale } = this.#directory;
-    const home = this.#homeOf(record);
-    const wasDeclared = wasDeclaredIn(record, origin);
-    const cells = this.#cellsOf(record.system);
     if (this.#session.project.systems.every(({ name }) => name !== record.system))
       return `the project has no system ${record.system} any more`;
-    const given = withPlantedBug(settingsFor(record, home, cells, this.#keptBy(record)), record, cells);
-    const declared = cells.flatMap((cell) => Object.entries(cell.given));
-    // Without a home, some options come from the record, which is data.
+    const { own, given } = this.#settingsFor(record);
+    const declared = this.#cellsOf(record.system).flatMap((cell) => Object.entries(cell.given));
+    // Without its own test, the script has options from the record, which is data.
     const gate = this.#session.gate.allowing(declared);
-    const refusal = home
+    const refusal = own
       ? undefined
       : problemOf(record.id, () => gate.require([{ ...given, place: undefined }], record.id));
     if (refusal !== undefined) return refusal;
+    const wasDeclared = record.by === "suite" && record.suite?.file === origin && !record.suite?.set.length;
     // A flag such as `--set duration=3` leaves the system as the suite's file declares it.
     const isExperiment =
-      overrides.length > this.#assignments().length ||
-      settingsOf(planWith(this.#assignments(), () => true)).length > 0;
-    const isCurrent = stale === undefined && this.#whyOtherCluster(record) === undefined;
-    const closes = isCurrent && ((wasDeclared && !isExperiment) || hasSettingsOf(record, given));
-    return { given, counts: true, closes, suite: home && this.#whereIs(home.id) };
+      overrides.length > this.#assignments().length || settingsOf(planWith(this.#assignments())).length > 0;
+    const closes = stale === undefined && ((wasDeclared && !isExperiment) || hasSettingsOf(record, given));
+    return { given, counts: true, closes };
   }
 
-  /** A suite without a test on the bug's backend looks up no cluster. */
-  #whyOtherCluster(record: FindingRecord): string | undefined {
-    const isTested = this.#cellsOf(record.system).some(({ plan }) => plan.place === record.backend);
-    return isTested ? whyOtherCluster(record, this.#session.project) : undefined;
-  }
-
-  #keptBy(record: FindingRecord): readonly string[] {
-    const { suite, origin } = this.#directory;
-    const cells = this.#cellsOf(record.system);
-    return wasDeclaredIn(record, origin) ? keptBy(record, suite, cells, this.#assignments()) : [];
-  }
-
-  /** Another test may have the same options as the test that found the bug, and yet lack the faults that the bug needs. */
-  #passesFor(record: FindingRecord): number {
-    if (this.#whyOtherCluster(record) !== undefined) return 0;
-    const home = this.#homeOf(record);
-    const isSameTest = home?.plan.place === record.backend && record.given === hashOf(home.given);
-    const ofShards = this.#terms.passes?.reduce(
-      (sum, { id, passes }) => sum + (id === record.id ? passes : 0),
-      0,
+  /** Only the trials of a test with the very plan that has shown the bug count as passes of its script. */
+  #passesFor({ id, system, backend, given }: FindingRecord): number {
+    const same = this.#cellsOf(system).find(
+      (cell) => cell.plan.place === backend && hashOf(cell.given) === given,
     );
-    return Math.max(ofShards ?? 0, home && isSameTest ? this.#validIn(home).length : 0);
+    const ofShards = this.#terms.passes?.reduce((sum, each) => sum + (each.id === id ? each.passes : 0), 0);
+    return Math.max(ofShards ?? 0, same ? this.#validIn(same).length : 0);
   }
 
   /** The valid trials of a cell in which all its faults took effect. */
@@ -299,13 +265,7 @@ class SuiteReview {
 
   #whereIs(cell: string): FindingRecord["suite"] {
     const { origin: file } = this.#directory;
-    const own = this.#cells.find(({ id }) => id === cell)?.plan.workload;
-    const beside = this.#cells
-      .filter(({ id, plan: { workload } }) => id !== cell && (!own || !workload || workload === own))
-      .map(({ id }) => id);
-    return file === undefined
-      ? undefined
-      : { file, cell, set: this.#assignments(), ...(beside.length > 0 && { beside }) };
+    return file === undefined ? undefined : { file, cell, set: this.#assignments() };
   }
 
   /** The values of the flags `--set`. */
@@ -352,67 +312,38 @@ class SuiteReview {
     };
   }
 
-  /** A finding that no trial has shown. Unless it is tolerated, the night cannot pass while it may be there. */
-  #placed({ isUndecided: _, ...finding }: TrackedFinding, { system }: Part): TrackedFinding {
+  /**
+   * A finding that no trial has shown. Unless it is tolerated, the night cannot pass while it may be there. Its own test
+   * has to list it as known, and without that test, every test that could show it.
+   */
+  #placed({ isUndecided: _, ...finding }: TrackedFinding): TrackedFinding {
+    const { store } = this.#session;
     const bug = this.#scripts.bugs.find(({ record }) => record.id === finding.id);
-    const home = bug && this.#homeOf(bug.record);
+    if (bug === undefined) return { ...finding, cells: [] };
+    const { own, kept } = this.#settingsFor(bug.record);
+    const cells = this.#cellsOf(bug.record.system);
+    const losses = this.#losses.get(finding.id) ?? [];
     const lists = ({ known }: Cell): boolean =>
-      known.some((name) => isNamed(finding, name)) && isSubset(this.#losses.get(finding.id) ?? [], known);
-    const cells = this.#cellsOf(system);
-    const standIns = bug && standInsFor(bug.record, cells, this.#directory.origin);
-    const isListed = standIns ? allList(standIns, lists) : (home ? [home] : cells).some(lists);
-    const isKnown = isListed || (!home && this.#isKnownElsewhere(bug, finding, lists));
-    const keptOptions =
-      bug &&
-      !home &&
-      finding.fails &&
-      !isKnown &&
-      keptInWords(bug.record, this.#keptBy(bug.record), cells, retirementOf(bug, this.#session.store));
-    // A script without a home has run with the settings of no test, so it fails none.
-    const where = home || isListed ? (standIns ?? [home ?? []].flat()) : [];
-    const placed = inCells({ ...finding, ...(keptOptions && { keptOptions }) }, where, isKnown);
-    if (bug === undefined || finding.state !== "unconfirmed" || finding.accepted !== undefined) return placed;
+      known.some((name) => isNamed(finding, name)) && isSubset(losses, known);
+    const deciding = own ? [own] : cells.filter((cell) => mayShow(cell, bug.record));
+    const lacking = [...new Set(deciding.filter((cell) => !lists(cell)).map(({ matrix }) => matrix))];
+    const isKnown = deciding.length > 0 && lacking.length === 0;
+    const other = finding.fails && lacking.length > 0 ? cells.find(lists) : undefined;
+    const line = `known: ${JSON.stringify([...new Set([finding.signature, ...losses])])}`;
+    const advice = {
+      ...(kept &&
+        finding.fails && { keptOptions: keptInWords(kept, commandFor("retire", [finding.id], store)) }),
+      ...(other && {
+        knownElsewhere: `the matrix ${other.matrix} lists this violation as known; to tolerate it here too, add to ${listed(lacking)}: ${line}`,
+      }),
+    };
+    // A script without its own test has run with the settings of no test, so it fails none.
+    const placed = inCells({ ...finding, ...(!isKnown && advice) }, own || isKnown ? deciding : [], isKnown);
+    if (finding.state !== "unconfirmed" || finding.accepted !== undefined) return placed;
     if (isKnown) return { ...placed, known: true };
-    const step = this.#whyOtherCluster(bug.record)
-      ? `Test the fix on that cluster, or give this suite its own --store. If that cluster is gone, ${retirementOf(bug, this.#session.store)}`
-      : stepFor(finding, bug, this.#terms.passes !== undefined, this.#session);
-    return { ...placed, isUndecided: true, step, accept: acceptCommand(finding.id, this.#session.store) };
+    const step = stepFor(finding, bug, this.#terms.passes !== undefined, this.#session);
+    return { ...placed, isUndecided: true, step, accept: acceptCommand(finding.id, store) };
   }
-
-  /** A script that fails without the options that another suite's test has shows more than that test tolerates. */
-  #isKnownElsewhere(
-    bug: KnownBug | undefined,
-    { state }: TrackedFinding,
-    lists: (cell: Cell) => boolean,
-  ): boolean {
-    if (bug === undefined || state === "gone") return false;
-    const retest = this.#retest(bug.record);
-    if (state !== "unconfirmed" && typeof retest === "object" && changedOptionsOf(bug.record, retest.given))
-      return false;
-    return otherSuites(bug.record.system, this.#directory.origin, this.#session.project).some(
-      ({ file, cells }) =>
-        allList(
-          standInsFor(bug.record, cells, slashed(file)) ?? [homeOf(bug.record, cells) ?? []].flat(),
-          lists,
-        ),
-    );
-  }
-
-  /** Names another suite file that tolerates a finding which keeps this suite from passing. */
-  #withOtherSuite(finding: TrackedFinding, { system }: Part): TrackedFinding {
-    if (!finding.fails && !finding.isUndecided) return finding;
-    const words = knownElsewhere(
-      finding,
-      this.#losses.get(finding.id) ?? [],
-      this.#cells.filter(({ id }) => finding.cells?.includes(id)),
-      otherSuites(system, this.#directory.origin, this.#session.project),
-    );
-    return words === undefined ? finding : { ...finding, knownElsewhere: words };
-  }
-}
-
-function allList(cells: readonly Cell[], lists: (cell: Cell) => boolean): boolean {
-  return cells.length > 0 && cells.every(lists);
 }
 
 function inCells(finding: TrackedFinding, where: readonly Cell[], known: boolean): TrackedFinding {

@@ -1,42 +1,29 @@
-/** Which attached clusters have shown a finding. A pass on another cluster says nothing about those. */
+/** A pass on one attached cluster says nothing about another, so a folder of results holds the findings of only one. */
 import { describeSet } from "../../../cluster/attached/kubernetes/stateful-set.ts";
 import { authorityOf } from "../../../cluster/attached/targets.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { ATTACHED } from "../../attached/backend.ts";
 import { attachedIn } from "../../project/attached.ts";
 import { type Registry, systemOf } from "../../registry.ts";
-import type { FindingRecord } from "../records.ts";
-
-type Found = Pick<FindingRecord, "system" | "backend" | "clusters">;
-
-/** A cluster that gets new addresses every night would otherwise fill the record. */
-const MOST_CLUSTERS = 10;
-
-/** The clusters of a finding that the present one has just shown, the latest first. */
-export function clustersAfter(found: Found, project: Registry): FindingRecord["clusters"] {
-  const present = presentCluster(found, project);
-  if (present === undefined) return found.clusters;
-  const others = (found.clusters ?? []).filter((each) => !isSame(each, present));
-  return [present, ...others].slice(0, MOST_CLUSTERS);
-}
-
-/** Why passes on the attached cluster do not count, if only other clusters have shown the finding. */
-export function whyOtherCluster(found: Found, project: Registry): string | undefined {
-  const { clusters = [] } = found;
-  const present = clusters.length > 0 ? presentCluster(found, project) : undefined;
-  if (present === undefined || clusters.some((each) => isSame(each, present))) return undefined;
-  return `the bug was found on another cluster (${clusters[0]?.join(", ")}), so passing runs on this one (${present.join(", ")}) do not prove a fix`;
-}
+import { readBugs } from "../set/bug-set.ts";
 
 /** The StatefulSet or the endpoints that the project attaches to, if it names any. */
-function presentCluster({ system, backend }: Found, project: Registry): string[] | undefined {
+export function clustersOf(system: string, backend: string, project: Registry): [string[]] | undefined {
   if (backend !== ATTACHED) return undefined;
   const cluster = unlessThrown(() => attachedIn(project).clusterOf(systemOf({ system }, project), []));
-  if (cluster?.kubernetes !== undefined) return [describeSet(cluster.kubernetes)];
-  return cluster?.targets.map((target) => authorityOf(target) + target.path);
+  if (cluster?.kubernetes !== undefined) return [[describeSet(cluster.kubernetes)]];
+  return cluster && [cluster.targets.map((target) => authorityOf(target) + target.path)];
 }
 
-/** A cluster stays the same if members join or leave. */
-function isSame(one: readonly string[], other: readonly string[]): boolean {
-  return one.some((name) => other.includes(name));
+/** Call it before the system is tested on an attached cluster. A cluster stays the same if members join or leave. */
+export function requireSameCluster(system: string, store: string, project: Registry): void {
+  const [present] = clustersOf(system, ATTACHED, project) ?? [];
+  for (const { record } of present ? readBugs(store).bugs : []) {
+    const names = record.system === system ? record.clusters?.flat() : undefined;
+    if (names?.every((name) => !present?.includes(name)))
+      throw new UsageError(
+        `${store} has the finding ${record.id} of another cluster (${names.join(", ")}); give each cluster its own folder with --store. If that cluster is gone, retire the finding`,
+      );
+  }
 }

@@ -1,7 +1,7 @@
 /** The view of a bug that the store keeps. Its dates and counts are labels, which decide no verdict. */
 
 import type { Project } from "../../project/config.ts";
-import { clustersAfter } from "../backends/clusters.ts";
+import { clustersOf } from "../backends/clusters.ts";
 import type { Bug, Reduction } from "../finding.ts";
 import { limitsOf } from "../found-by.ts";
 import { isSubset, type Pattern } from "../pattern.ts";
@@ -23,7 +23,7 @@ export function nextRecord(
   project: Project,
 ): FindingRecord {
   const { system, place: backend, started, commit, command, suiteOf, lengthOf } = scope;
-  const { closes = false, suite = undefined } = typeof retest === "object" ? retest : {};
+  const closes = typeof retest === "object" && retest.closes;
   if (record !== undefined && cases.length === 0 && failing === undefined) {
     const checked = presence?.runs ? started : record.checked;
     if (!passes) return { ...record, checked, misses: record.misses + 1 };
@@ -46,9 +46,7 @@ export function nextRecord(
     system,
     definedIn: definitionOf(system, project),
     backend,
-    clusters: cases[0]
-      ? clustersAfter({ system, backend, clusters: record?.clusters }, project)
-      : record?.clusters,
+    clusters: (cases[0] && clustersOf(system, backend, project)) ?? record?.clusters,
     headline,
     patterns,
     isProven: reduction === undefined ? open?.isProven === true : proves(reduction, patterns),
@@ -57,7 +55,7 @@ export function nextRecord(
     reproducers: reproducers ?? record?.reproducers,
     // The limits belong to the plans, so both come from one search.
     foundBy: plans === undefined ? (record?.foundBy ?? foundBy) : (foundBy ?? record?.foundBy),
-    suite: trial === undefined ? (record?.suite ?? suite) : (suiteOf?.(trial) ?? record?.suite),
+    suite: (trial === undefined ? undefined : suiteOf?.(trial)) ?? record?.suite,
     severity: widened(open?.severity, severity),
     isSaved: record?.isSaved,
     bisection: open?.bisection,

@@ -1,7 +1,6 @@
 /** Runs the scripts of the bugs that are known before a campaign's own failures are grouped. */
 import type { PlanInput } from "../../../core/plan.ts";
 import { isDeterministic } from "../../registry.ts";
-import { whyOtherCluster } from "../backends/clusters.ts";
 import { whyUnchecked } from "../changed-checks.ts";
 import type { Bug, Retest } from "../finding.ts";
 import { isEqual, isOfKind, isSubset, narrowed } from "../pattern.ts";
@@ -27,9 +26,7 @@ export async function recall(
   { project }: ReviewSession,
 ): Promise<Bug> {
   const { record, acceptance, source } = known;
-  // Like the bugs of other backends, those of other clusters concern only a night.
-  const isForeign = scope.command !== "suite" && whyOtherCluster(record, project) !== undefined;
-  const retest = isForeign ? undefined : scope.retest?.(record);
+  const retest = scope.retest?.(record);
   const seen = cases.find(({ violation, settings }) =>
     record.patterns.some((each) => isOfKind(each, violation) && isSubset(each.settings, settings)),
   );

@@ -15,8 +15,8 @@ import type { Share } from "../severity.ts";
 import type { Simulator } from "../simulator.ts";
 
 export interface Scope {
-  /** Set if the campaign tests earlier findings again. */
-  readonly command?: "hunt" | "explore" | "suite";
+  /** The command that has made the runs, unless it is a sweep. */
+  readonly command?: "hunt" | "explore" | "suite" | "run";
   readonly system: string;
   readonly place: string;
   /** What the user set for all trials. */

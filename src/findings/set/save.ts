@@ -4,7 +4,7 @@ import { quote } from "../../run/repeat-line.ts";
 import { declarePlan } from "../../store/masks.ts";
 import { ACCEPTED } from "../accepted.ts";
 import { withoutGroups } from "../found-by.ts";
-import { reproducersIn } from "../records.ts";
+import { FindingRecords, reproducersIn } from "../records.ts";
 import { isUnsaved, type KnownBug, readBugs, requireBug } from "./bug-set.ts";
 import { type SavedBug, savedFileOf, writeSaved } from "./saved.ts";
 
@@ -17,20 +17,27 @@ export function saveBugs(names: readonly string[], store: string): readonly Save
   return files;
 }
 
-export function saveCommand(ids: readonly string[], store: string): string {
-  return ["npx faultline save", ...ids, ...(store === "store" ? [] : ["--store", quote(store)])].join(" ");
+/**
+ * Ends the tests of these bugs. The file says so to every store, such as that of CI. A finding without a script has no
+ * file, and loses its record. Returns the files that are to be committed. Throws UsageError before anything is written.
+ */
+export function retireBugs(names: readonly string[], store: string): readonly string[] {
+  const bugs = names.map((name) => requireBug(name, store));
+  const accepted = bugs.find(({ acceptance }) => acceptance !== undefined);
+  if (accepted !== undefined)
+    throw new UsageError(`${accepted.record.id} is accepted; first delete its entry in ${ACCEPTED}`);
+  const files = bugs.filter(({ record }) => record.plans.length > 0).map(fileFor);
+  for (const file of files) writeSaved({ ...file, retired: true });
+  for (const { record } of bugs) if (record.plans.length === 0) new FindingRecords(store).remove(record.id);
+  return [...new Set(files.map(({ file }) => file))];
 }
 
-/** How to retire a bug, as the end of a sentence. */
-export function retirementOf(bug: KnownBug, store: string): string {
-  const { record, saved, stored, source, acceptance } = bug;
-  if (acceptance !== undefined) {
-    const rest = saved || stored ? `, and ${retirementOf({ ...bug, acceptance: undefined }, store)}` : "";
-    return `delete its entry in ${ACCEPTED}${rest}`;
-  }
-  if (saved === undefined) return `retire it with: rm ${quote(source)}`;
-  const restore = saved.isRemoved ? `run ${saveCommand([record.id], store)}, and ` : "";
-  return `${restore}retire it with the line "retired: true" in ${quote(source)}`;
+export function saveCommand(names: readonly string[], store: string): string {
+  return commandFor("save", names, store);
+}
+
+export function commandFor(verb: string, words: readonly string[], store: string): string {
+  return ["npx faultline", verb, ...words, ...(store === "store" ? [] : ["--store", quote(store)])].join(" ");
 }
 
 /** What the command achieves for bugs that were all saved before. It is undefined if any of them never was. */
@@ -62,7 +69,7 @@ function fileFor({ record, further, saved }: KnownBug): SavedBug {
     system,
     definedIn,
     backend,
-    suite: suite && { file: suite.file, cell: suite.cell, set: suite.set, beside: suite.beside },
+    suite,
     by,
     // The options of that search may hold a password, and the suite gives today's options anyway.
     foundBy: foundBy && { ...foundBy, limits: { ...withoutGroups(foundBy.limits) } },

@@ -20,7 +20,7 @@ import { readText } from "../../store/settings-file.ts";
 import { withReferences } from "../../store/stored-json.ts";
 import { FoundBy } from "../found-by.ts";
 import { briefly, FindingId, Pattern } from "../pattern.ts";
-import type { FindingRecord } from "../records.ts";
+import { type FindingRecord, OwnTest } from "../records.ts";
 import { Rate, StoredPlan } from "../reproducer.ts";
 
 /** The folder is in the working directory, beside the project's config. */
@@ -28,21 +28,13 @@ export const SAVED = "faultline.bugs";
 
 const SavedBugFields = z.strictObject({
   id: FindingId,
-  /** The user writes this line, which is the only way to end the tests of a saved bug. */
+  /** Nothing else ends the tests of a saved bug. */
   retired: z.boolean().optional(),
   headline: z.string().default(""),
   system: z.string(),
   definedIn: z.string().optional(),
   backend: z.string(),
-  /** The suite's file and the test whose settings the scripts get. */
-  suite: z
-    .strictObject({
-      file: z.string(),
-      cell: z.string(),
-      set: z.array(z.string()).default([]),
-      beside: z.array(z.string()).optional(),
-    })
-    .optional(),
+  suite: z.strictObject(OwnTest.shape).optional(),
   by: z.string().optional(),
   foundBy: FoundBy.optional(),
   patterns: z.array(Pattern).min(1),
@@ -58,7 +50,7 @@ export type SavedBug = z.infer<typeof SavedBug> & {
   readonly isRemoved?: true;
 };
 
-const HEADER = ` A bug that every night tests, written by "faultline save". To retire the bug, add the line "retired: true".`;
+const HEADER = ` A bug that every night tests, written by "faultline save". To stop testing it, use "faultline retire".`;
 /** The fields whose entries get a line each. */
 const LISTS = ["patterns", "scripts", "plan", "further", "script", "scriptSteps", "faultSchedule"];
 

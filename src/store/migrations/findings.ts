@@ -12,6 +12,7 @@ export function findingFrom1(stored: Fields): Fields {
     further: currentPlan,
     reproducers: withPlan,
     scripts: withPlan,
+    suite: ({ beside: _, ...test }) => test,
     foundBy: (search) => within(search, { limits: ({ setupSnapshot: _, ...limits }) => limits }),
   });
   const { patterns, headline = "", plan = bug.plans?.[0] ?? bug.scripts?.[0]?.plan } = bug;

@@ -6,7 +6,7 @@ import { counted, listed } from "../../../../reports/html/format.ts";
 import { acceptCommand } from "../../../findings/accept.ts";
 import type { TrackedFinding } from "../../../findings/finding.ts";
 import type { KnownBug } from "../../../findings/set/bug-set.ts";
-import { retirementOf, saveCommand } from "../../../findings/set/save.ts";
+import { commandFor, saveCommand } from "../../../findings/set/save.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { quote } from "../../../run/repeat-line.ts";
 import type { Session } from "../../session.ts";
@@ -49,7 +49,7 @@ export function stepFor(
   const { backend, suite } = bug.record;
   const isShort = !isDeterministic({ place: backend }) && /^(too few runs|the budget)/.test(why ?? "");
   if (!isShort)
-    return `If the bug is fixed, ${retirementOf(bug, session.store)}. Otherwise restore what its script needs, or run ${acceptCommand(id, session.store)}`;
+    return `If the bug is fixed, run ${commandFor("retire", [id], session.store)}. Otherwise restore what its script needs, or run ${acceptCommand(id, session.store)}`;
   const runs = counted(evidence?.needed ?? 0, "run");
   if (isMerge && !evidence?.counted)
     return `Only the shards run real scripts, so give them the folder store/findings, or run ${saveCommand([id], session.store)}`;

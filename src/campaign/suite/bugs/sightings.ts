@@ -7,7 +7,7 @@ import { Sightings } from "../../../findings/sightings.ts";
 import { isNamed, signatureOf } from "../../../findings/violation.ts";
 import type { Session } from "../../session.ts";
 import { failuresIn, type Trial } from "../trial.ts";
-import type { Written } from "./home.ts";
+import type { Written } from "./own-test.ts";
 
 /** A sighting has the positions of its trials in `failing`. `path` is the night's directory. */
 export function sightingsIn(

@@ -1,11 +1,11 @@
 /** `faultline accept`: records that the project accepts a finding, and why. */
 
-import { stdout } from "node:process";
 import { Command } from "commander";
+import { span } from "../../../campaign/output/summary.ts";
 import { accept } from "../../../findings/accept.ts";
 import { ACCEPTED } from "../../../findings/accepted.ts";
 import { storeOption } from "../../options/options.ts";
-import { printable } from "../../output/terminal.ts";
+import { printAnswer } from "../../output/summary.ts";
 
 const EXAMPLES = `
 The finding is written to ${ACCEPTED} in the working directory; commit that file.
@@ -24,11 +24,13 @@ export function acceptCommand(): Command {
     .addHelpText("after", EXAMPLES)
     .action((names: readonly string[], { reason = "", store }: { reason?: string; store: string }) => {
       const entries = accept(names, reason, store);
-      for (const { id, headline = "", severity: { followed = [] } = {} } of entries) {
-        stdout.write(`accepted ${id}: ${printable(headline)}\n`);
-        if (followed.length > 0)
-          stdout.write(`  with what has followed it: ${printable(followed.join(", "))}\n`);
-      }
-      stdout.write(`wrote ${ACCEPTED}; commit it\n`);
+      for (const { id, headline = "", severity: { followed = [] } = {} } of entries)
+        printAnswer({
+          verdict: [span("valid", "ACCEPTED"), `  ${id} ${headline}`],
+          fields: [
+            ["Covers", followed.length > 0 ? `also what has followed it: ${followed.join(", ")}` : ""],
+            ["Commit", ACCEPTED],
+          ],
+        });
     });
 }

@@ -6,6 +6,7 @@ import { counted } from "../../../../reports/html/format.ts";
 import { type Bisected, bisect } from "../../../bisect/bisect.ts";
 import { keepBisection } from "../../../bisect/nights.ts";
 import type { Step } from "../../../bisect/search.ts";
+import { type Answer, type Field, fieldsOf } from "../../../campaign/output/layout.ts";
 import { span, type Text } from "../../../campaign/output/summary.ts";
 import { Repository } from "../../../checkout/repository.ts";
 import { evidenceInWords } from "../../../findings/words.ts";
@@ -20,7 +21,7 @@ import { deferSignals, interruption } from "../../interrupt.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, printJson } from "../../output/output.ts";
-import { printLines } from "../../output/summary.ts";
+import { printAnswer, printLines } from "../../output/summary.ts";
 import { warn } from "../../output/terminal.ts";
 import { context, project } from "../../project.ts";
 
@@ -117,20 +118,17 @@ async function bisectFinding(name: string, command: Command): Promise<number> {
     return signal.reason;
   }
   const state = result === undefined ? "unknown" : namesCommit(result.bisection) ? "commit" : "range";
-  const [title, ...details] = result
-    ? resultLines(result, repository)
-    : absenceLines(steps, repository, keptOptions);
+  const { verdict, fields } = result
+    ? resultOf(result, repository)
+    : absenceOf(steps, repository, keptOptions);
   // An experiment with other settings says nothing of the nights.
   const [page] =
     (result &&
       set.length === 0 &&
       (await bestEffort("the pages", () => keepBisection(id, result.bisection, store)))) ||
     [];
-  printLines([
-    "",
-    [LABELS[state], `  ${id} `, title],
-    ...[...details, ...(page ? [`page: ${page}`] : [])].map((line) => ["  ", line]),
-  ]);
+  printLines([""]);
+  printAnswer({ verdict: [LABELS[state], `  ${id} `, verdict], fields: [...fields, ["Report", page ?? ""]] });
   printJson({ id, headline, state, ...result?.bisection, steps, page });
   return state === "commit" ? 0 : 2;
 }
@@ -167,33 +165,43 @@ function answerInWords(step: Step): string {
   return evidenceInWords({ ...step, rate: { failed: 0, runs: 0 } });
 }
 
-function resultLines({ bisection, bounds }: Bisected, repository: Repository): Text[] {
+function resultOf({ bisection, bounds }: Bisected, repository: Repository): Answer {
   const { commit, others } = bisection;
   const named = ({ hash, subject }: (typeof others)[number]): string => `${shortHash(hash)} ${subject}`;
-  const at = (step: Step): string => `at ${shortHash(step.commit)}, ${answerInWords(step)}`;
-  const evidence = [bounds.bad, ...bounds.good].map(at).join("; ");
+  const evidence: Field = ["Script", [bounds.bad, ...bounds.good].map(at).join("; ")];
   if (namesCommit(bisection))
-    return [["came with commit ", span("strong", named(commit))], ...someOf(commit.files, "file"), evidence];
+    return {
+      verdict: ["came with commit ", span("strong", named(commit))],
+      fields: [["Changed", someOf(commit.files, "file").join(", ")], evidence],
+    };
   if (bounds.open === undefined)
-    return [
-      `came with one of ${others.length + 1} commits`,
-      ...someOf([commit, ...others].map(named), "commit"),
-      `${evidence}; the commits between them could not be tested`,
-    ];
+    return {
+      verdict: `came with one of ${others.length + 1} commits`,
+      fields: [
+        ...fieldsOf("Commit", someOf([commit, ...others].map(named), "commit")),
+        evidence,
+        ["Warning", "the commits between them could not be tested"],
+      ],
+    };
   const { step } = bounds.open;
   const end = repository.isShallow
     ? "this clone is shallow and has no earlier one; get the rest with git fetch --unshallow"
     : "it is the first commit, so the bug may be older than the repository, or in what it uses";
-  const advice = step?.isFinal && step.counted > 0 ? [`--trials ${2 * step.needed} allows more runs`] : [];
-  return [
-    `came with commit ${shortHash(commit.hash)} or an earlier one`,
-    named(commit),
-    step ? at(step) : end,
-    ...advice,
-  ];
+  return {
+    verdict: `came with commit ${shortHash(commit.hash)} or an earlier one`,
+    fields: [
+      ["Commit", named(commit)],
+      ["Warning", step ? at(step) : end],
+      ["Next", step?.isFinal && step.counted > 0 ? `--trials ${2 * step.needed} allows more runs` : ""],
+    ],
+  };
 }
 
-function absenceLines(steps: readonly Step[], { isDirty }: Repository, keptOptions?: string): Text[] {
+function at(step: Step): string {
+  return `at ${shortHash(step.commit)}, ${answerInWords(step)}`;
+}
+
+function absenceOf(steps: readonly Step[], { isDirty }: Repository, keptOptions = ""): Answer {
   const gone = steps.filter(({ state }) => state === "gone").map(({ commit }) => shortHash(commit));
   const skipped = steps.filter(({ state }) => state === "unknown");
   const fails = (start: string): boolean => skipped.some(({ why }) => why?.startsWith(start));
@@ -202,15 +210,18 @@ function absenceLines(steps: readonly Step[], { isDirty }: Repository, keptOptio
     : fails("it does not") && !(keptOptions && fails("it does not run: plan:"))
       ? "a checkout has only tracked files, their packages and .env; name a command that makes the rest with --build"
       : "name another commit that has it with --bad";
-  return [
-    gone.length > 0
-      ? `does not show in its script at ${gone.join(" or ")}`
-      : "was not bisected: no commit could be tested",
-    ...skipped.map((step) => `at ${shortHash(step.commit)}, ${answerInWords(step)}`),
-    ...(isDirty ? ["only commits are tested, and your working tree has uncommitted changes"] : []),
-    ...(keptOptions && skipped.length > 0 ? [keptOptions] : []),
-    advice,
-  ];
+  return {
+    verdict:
+      gone.length > 0
+        ? `does not show in its script at ${gone.join(" or ")}`
+        : "was not bisected: no commit could be tested",
+    fields: [
+      ...fieldsOf("Skipped", skipped.map(at)),
+      ["Warning", isDirty ? "only commits are tested, and your working tree has uncommitted changes" : ""],
+      ["Settings", skipped.length > 0 ? keptOptions : ""],
+      ["Next", advice],
+    ],
+  };
 }
 
 function someOf(lines: readonly string[], noun: string): readonly string[] {

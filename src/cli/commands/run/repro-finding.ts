@@ -5,10 +5,11 @@ import { unlessThrown } from "../../../../core/attempt.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
-import { counted } from "../../../../reports/html/format.ts";
-import type { Block } from "../../../campaign/output/half-screen.ts";
+import { counted, listed } from "../../../../reports/html/format.ts";
+import { ATTACHED } from "../../../attached/backend.ts";
+import type { Field } from "../../../campaign/output/layout.ts";
 import type { Session } from "../../../campaign/session.ts";
-import { whyOtherCluster } from "../../../findings/backends/clusters.ts";
+import { requireSameCluster } from "../../../findings/backends/clusters.ts";
 import { changedOptionsOf, droppedSettingsOf, raisedLimitOf } from "../../../findings/changed-checks.ts";
 import { storedHeadline } from "../../../findings/figure.ts";
 import { type Allowance, type Answer, exitCodeOf, isGone } from "../../../findings/gone.ts";
@@ -19,33 +20,31 @@ import { huntedPlanOf, type Question, questionOf } from "../../../findings/quest
 import { type Rechecked, readPlan, recheck, withConditions } from "../../../findings/recheck.ts";
 import { reproducersIn } from "../../../findings/records.ts";
 import type { StoredPlan } from "../../../findings/reproducer.ts";
-import { saveCommand, whySaveAgain } from "../../../findings/set/save.ts";
+import { commandFor, saveCommand } from "../../../findings/set/save.ts";
+import { settingsOf } from "../../../findings/settings.ts";
 import { Simulator } from "../../../findings/simulator.ts";
 import { type Located, locate } from "../../../flags/located.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { parseAllowance } from "../../../run/gate/allowance.ts";
-import { allowFlags, projectFlags, quote, setFlags } from "../../../run/repeat-line.ts";
+import { allowFlags, projectFlags, setFlags } from "../../../run/repeat-line.ts";
 import { resolve } from "../../../run/resolve.ts";
 import { runAndStore, runAndStoreIf, type StoredRun } from "../../../run/stored-run.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
 import { deferSignals } from "../../interrupt.ts";
 import { warnIfGiven } from "../../options/options.ts";
-import { printJson } from "../../output/output.ts";
+import { isVerbose, printJson } from "../../output/output.ts";
 import { printReport } from "../../output/page.ts";
 import { headlineOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
-import { painted } from "../../output/terminal.ts";
-import { printFitted } from "../../output/verdict.ts";
 import { context, openProject, project } from "../../project.ts";
 import { confirmFaults } from "./attach.ts";
 import { keepAgain, keeperOf } from "./keep.ts";
 import {
   allowanceOf,
-  evidenceBlocks,
   type GoneFlags,
-  labelOf,
   OWN_TIMINGS,
+  printFixTest,
   reproSession,
   whyNoHunt,
 } from "./repro-gone.ts";
@@ -54,7 +53,7 @@ type Flags = GoneFlags & { readonly only?: string; readonly allow?: readonly str
 
 /** CPU-seconds for the simulated runs of the finding's script, unless `--trials` limits them. */
 const MOST_CPU_SECONDS = 600;
-/** How many runs are made on another backend or cluster than the finding's, where passes decide nothing. */
+/** How many runs are made on another backend than the finding's, where passes decide nothing. */
 const ELSEWHERE_TRIALS = 6;
 
 /** Also one that is cut short, so that its error names the store's findings. */
@@ -70,8 +69,8 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   const { record, given } = located;
   const place = given.place ?? record.backend;
   const keeper = keeperOf(command, { place });
-  const otherCluster = place === record.backend ? whyOtherCluster(record, project()) : undefined;
-  const isElsewhere = place !== record.backend || otherCluster !== undefined;
+  if (place === ATTACHED) requireSameCluster(record.system, store, project());
+  const isElsewhere = place !== record.backend;
   const { trials = isElsewhere ? ELSEWHERE_TRIALS : undefined, ...rest } = allowanceOf(command);
   const allowance = { ...rest, trials };
   await confirmFaults(plansOf(located), project());
@@ -120,8 +119,6 @@ export async function reproduceFinding(name: string, command: Command): Promise<
       if (!isShared(place)) return simulator.withFurtherScripts(located, terms, found, runReal);
       return { ...(await simulator.withFurtherScripts(located, terms, found)), counted: found.counted };
     }
-    if (otherCluster !== undefined && !found.failing)
-      return { ...found, state: "unknown", counted: 0, why: `${otherCluster}; run it again on that cluster` };
     const why = `the bug was found on the backend ${record.backend}, so passing runs on ${place} do not prove a fix; run it again without --place`;
     return isElsewhere && !found.failing && found.runs > 0 ? { ...found, state: "unknown", why } : found;
   };
@@ -133,9 +130,13 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     (shrunk ??
       (isDeterministic(failing) ? undefined : stored) ??
       (await runAndStore(failing, project(), store)));
-  printFitted(blocksOf(located, presence, shown, command));
-  if (shown) await printReport(shown);
   const { id, headline } = record;
+  const title = `${id} ${shown ? todaysHeadline(shown, record, presence) : headline}`;
+  printFixTest(presence, title, shown, {
+    changes: changesOf(located, presence),
+    next: nextSteps(located, presence, shown, command),
+  });
+  if (shown) await printReport(shown);
   printJson({
     id,
     headline,
@@ -232,64 +233,43 @@ function todaysHeadline(
   return (kinds && storedHeadline(shown.directory.path, kinds, project())) || headlineOf(shown);
 }
 
-function blocksOf(
-  { record, suite, given, saved, isUnsaved, keptOptions }: Located,
-  presence: Answer,
+/** How the settings of these runs bear on the answer. */
+function changesOf({ record, suite, given, keptOptions }: Located, { state, foundIn }: Answer): Field[] {
+  const settings = record.patterns[0]?.settings.filter((each) => settingsOf(given).includes(each)) ?? [];
+  const changed = raisedLimitOf(record, given, project()) ?? changedOptionsOf(record, given);
+  const nodes = reproducersIn(record)[0]?.plan.nodes;
+  const keepsNodes = typeof nodes === "number" && nodes !== (given.nodes ?? nodes);
+  const hint =
+    suite === undefined &&
+    settings.length > 0 &&
+    `the script keeps ${listed(settings)}; if your fix changes a setting, give it with --set`;
+  const isThere = state === "there";
+  return [
+    ["Changed", state === "gone" && changed ? `${changed}${suite ? ` (${suite})` : ""}` : ""],
+    ["Settings", (isThere && (keptOptions ?? hint)) || (isVerbose() && suite && `those of ${suite}`) || ""],
+    [
+      "Settings",
+      keepsNodes && (isVerbose() || !isThere) ? `the script keeps its ${counted(nodes, "node")}` : "",
+    ],
+    ["Warning", (isThere && !foundIn && droppedSettingsOf(record, given)) || ""],
+  ];
+}
+
+function nextSteps(
+  { record, isUnsaved, keptOptions }: Located,
+  { state, rate, foundIn }: Answer,
   shown: StoredRun | undefined,
   command: Command,
-): Block<string>[] {
+): Field[] {
   const { store, set = [], allow = [] } = command.opts<Flags>();
+  if (state === "gone") return isUnsaved ? [["Keep", saveCommand([record.id], store)]] : [];
+  if (state !== "there" || !rate.commit || record.bisection || foundIn || keptOptions)
+    return [["Repeat", shown?.repeat ?? ""]];
   const allowed = allow.map((text) => parseAllowance(text, project()));
-  const { id, headline, patterns } = record;
   const flags = [
-    ...(store === "store" ? [] : [`--store ${quote(store)}`]),
     ...projectFlags(project()),
     ...setFlags(overridesOf({ set }, record.system, context())),
     ...allowFlags([withOverrides({ system: record.system }, Object.fromEntries(allowed))], project()),
   ];
-  const line = (words: string): string => ["npx faultline", words, ...flags].join(" ");
-  const settings = patterns[0]?.settings ?? [];
-  const { state, rate, foundIn, newFailure } = presence;
-  const next = {
-    there: [
-      `report: ${shown?.report}`,
-      rate.commit && !record.bisection && !foundIn && !keptOptions
-        ? `to find the commit: ${line(`bisect ${id}`)}`
-        : `repeat: ${shown?.repeat}`,
-    ],
-    gone: isUnsaved
-      ? [`${whySaveAgain([{ saved }]) ?? "keep it as a test"}: ${saveCommand([id], store)}`]
-      : [],
-    unknown: newFailure ? [`report: ${shown?.report}`, `repeat: ${shown?.repeat}`] : [],
-  };
-  const nodes = reproducersIn(record)[0]?.plan.nodes;
-  const kept =
-    typeof nodes === "number" && nodes !== (given.nodes ?? nodes)
-      ? `, but the script keeps its ${counted(nodes, "node")}`
-      : "";
-  const origin =
-    suite !== undefined
-      ? [`these runs had the settings of ${suite}${kept}`]
-      : settings.length > 0
-        ? [`the bug was seen with ${settings.join(", ")}; if your fix changes a setting, give it with --set`]
-        : [];
-  const raised =
-    state === "gone" && (raisedLimitOf(record, given, project()) ?? changedOptionsOf(record, given));
-  const dropped = state === "there" && !foundIn && droppedSettingsOf(record, given);
-  const title = shown ? todaysHeadline(shown, record, presence) : headline;
-  const [evidence, ...steps] = evidenceBlocks(presence, shown);
-  return [
-    {
-      lines: [
-        painted([labelOf(presence), newFailure ? `  ${title}` : `  ${id} ${title}`]),
-        ...(raised ? [painted(["  ", raised])] : []),
-        ...(evidence?.lines ?? []),
-        ...(state === "there" && keptOptions ? [painted(["  ", keptOptions])] : []),
-        ...(dropped ? [painted(["  ", dropped])] : []),
-      ],
-    },
-    { lines: origin.map((text) => painted(["  ", text])), rank: 1 },
-    ...steps,
-    { lines: next[state].map((text) => painted(["  ", text])) },
-  ];
+  return [["Bisect", [commandFor("bisect", [record.id], store), ...flags].join(" ")]];
 }

@@ -4,16 +4,15 @@ import type { Command } from "commander";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { type Block, scriptBlocks } from "../../../campaign/output/half-screen.ts";
+import type { Field } from "../../../campaign/output/layout.ts";
 import { span } from "../../../campaign/output/summary.ts";
 import { search } from "../../../campaign/recheck/search.ts";
 import type { CampaignEvent, Session } from "../../../campaign/session.ts";
 import { assumedFor, type FoundBy } from "../../../findings/found-by.ts";
-import type { Allowance, Answer } from "../../../findings/gone.ts";
-import { failureSentences, huntSentences, passesSentence } from "../../../findings/gone-words.ts";
+import { type Allowance, type Answer, exitCodeOf } from "../../../findings/gone.ts";
+import { huntLines, scriptLines } from "../../../findings/gone-words.ts";
 import type { Question } from "../../../findings/question.ts";
 import { settingsIn } from "../../../findings/settings.ts";
-import { passesInWords } from "../../../findings/words.ts";
 import { jobsOf, timeBudget } from "../../../flags/limits.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";
@@ -22,9 +21,10 @@ import type { StoredRun } from "../../../run/stored-run.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
 import { interruption } from "../../interrupt.ts";
 import { rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
-import { explanationOf, scriptOf } from "../../output/print.ts";
+import { isVerbose } from "../../output/output.ts";
+import { stepsOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
-import { painted } from "../../output/terminal.ts";
+import { printAnswer } from "../../output/summary.ts";
 import { context, gate, project, sources } from "../../project.ts";
 import { shrinkingLine } from "./shrink.ts";
 
@@ -101,27 +101,28 @@ export function questionOfPlan(
   };
 }
 
-/** A bug is NOT REPRODUCED only after a hunt. Without one, its script PASSES. */
-export function labelOf({ state, hunt, newFailure }: Answer): ReturnType<typeof span> {
-  if (newFailure !== undefined) return span("invalid", "NEW FAILURE");
-  if (state === "gone") return span("valid", hunt === undefined ? "PASSES" : "NOT REPRODUCED");
-  return state === "there" ? span("invalid", "THERE") : span("unknown", "CANNOT TELL");
-}
+const VERDICTS = [
+  span("valid", "NOT REPRODUCED"),
+  span("invalid", "THERE"),
+  span("unknown", "CANNOT TELL"),
+] as const;
 
-/** The lines that say what ran, and the script of the run that is `shown`. */
-export function evidenceBlocks(answer: Answer, shown: StoredRun | undefined): Block<string>[] {
-  const { state, foundIn, why = "", needed, newFailure } = answer;
-  const ofScript = {
-    there: foundIn === undefined ? failureSentences(answer) : [],
-    gone: [passesSentence(answer)],
-    unknown: newFailure ? [] : [why, ...(needed > 0 ? [passesInWords(answer)] : [])],
-  };
-  const lines = [...ofScript[state], ...huntSentences(answer)].map((text) => painted(["  ", text]));
-  return [{ lines }, ...(shown ? stepBlocks(shown, foundIn !== undefined) : [])];
-}
-
-/** A script by roles is always shown. Other steps are shown only if they are new to the user. */
-function stepBlocks(run: StoredRun, isNew: boolean): Block<string>[] {
-  if (run.plan.scriptSteps === undefined && !isNew) return [];
-  return explanationOf(run) ?? scriptBlocks(scriptOf(run), "  ");
+/** `shown` is the run that has failed. The `changes` say how its settings differ, and `next` what to do. */
+export function printFixTest(
+  answer: Answer,
+  title: string,
+  shown: StoredRun | undefined,
+  { changes = [], next = [] }: { readonly changes?: readonly Field[]; readonly next?: readonly Field[] } = {},
+): void {
+  printAnswer({
+    details: shown && stepsOf(shown),
+    verdict: [VERDICTS[exitCodeOf(answer)], `  ${title}`],
+    fields: [
+      ...scriptLines(answer),
+      ...changes,
+      ...huntLines(answer, isVerbose()),
+      ["Report", shown?.report ?? ""],
+      ...next,
+    ],
+  });
 }

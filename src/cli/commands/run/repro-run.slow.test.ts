@@ -55,7 +55,7 @@ it("says which run a report is of, if the command names none", async () => {
 it("makes a run anew if a flag changes it, and then tests the fix", async () => {
   expect(await call('repro sent --set bug="" --trials 2')).toMatchObject({
     code: 2,
-    out: expect.stringMatching(/^VALID.*\nCANNOT TELL .*66 passing runs .* were 2 /s),
+    out: expect.stringMatching(/^VALID.*\nCANNOT TELL .*passed 2 of the 66 runs/s),
   });
   expect(await call("repro sent --seed 2 --inspect")).toMatchObject({
     code: 254,

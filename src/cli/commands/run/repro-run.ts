@@ -30,20 +30,11 @@ import { printPage, printReport } from "../../output/page.ts";
 import { headlineOf, printResult, runJson } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
 import { printLines } from "../../output/summary.ts";
-import { painted } from "../../output/terminal.ts";
-import { printFitted } from "../../output/verdict.ts";
 import { context, gate, openProject, project } from "../../project.ts";
 import { confirmFaults } from "./attach.ts";
 import { keeperOf } from "./keep.ts";
 import { debuggingFlagOf, printReplay } from "./replay.ts";
-import {
-  allowanceOf,
-  evidenceBlocks,
-  labelOf,
-  questionOfPlan,
-  reproSession,
-  whyNoHunt,
-} from "./repro-gone.ts";
+import { allowanceOf, printFixTest, questionOfPlan, reproSession, whyNoHunt } from "./repro-gone.ts";
 
 /** The flags with which a run is no longer the stored one. */
 const CHANGING = ["seed", "set", "place", "hosts", "hostsFile", "endpoints", "attach"];
@@ -166,11 +157,7 @@ async function testFix(given: PlanInput, { summary, signatures }: Failed, comman
     whyNoHunt(plan, "simulated", command) ?? questionOfPlan(summary, stated, signatures, undefined, command);
   const answer = await isGone(question, script, allowance, session).finally(() => status.clear());
   const shown = answer.failing && (answer.shrunk ?? (await executeAgain(answer.failing, session.store)));
-  printFitted([
-    { lines: [painted([labelOf(answer), `  ${shown ? headlineOf(shown) : summary}`])] },
-    ...evidenceBlocks(answer, shown),
-    { lines: shown ? [painted(`  report: ${shown.report}`)] : [] },
-  ]);
+  printFixTest(answer, shown ? headlineOf(shown) : summary, shown);
   process.exitCode = exitCodeOf(answer);
   const { state: presence, why } = answer;
   return { presence, ...evidenceOf(answer), ...huntJson(answer), why, failingReport: shown?.report };

@@ -99,11 +99,10 @@ Examples:
   npx faultline repro latest          repeat the newest run
   npx faultline repro report.html     repeat the run in a report that somebody sent you
   npx faultline repro F-3fa9c1        test whether this finding is still in your code
-  npx faultline repro F-3fa9c1 --save scenarios/stale-read.yaml
   npx faultline repro scenarios       run every scenario file in the folder scenarios
 
-A bug is NOT REPRODUCED if the steps that showed it pass, and a hunt of about 90 CPU-seconds with
-its faults finds no violation. A partial fix can pass that check; --budget 30m searches for longer.
+A bug is NOT REPRODUCED if its script passes, and a hunt of about 90 CPU-seconds finds no
+violation. A partial fix can pass that check; --budget 30m searches for longer.
 Exit codes: 0 all went as expected, or the bug is not reproduced; 1 an unexpected violation, or the
 bug is there; 2 Faultline cannot tell, or a scenario's bug did not show. Repeating a stored run
 exits as that run would.`;
@@ -134,7 +133,7 @@ export function reproCommand(): Command {
     )
     .option(
       "--save <file>",
-      "save the finding, run or built-in scenario as a file, to keep it as a regression test",
+      "write the finding, run or built-in scenario as a scenario file that you can edit",
     )
     .option("--no-hunt", "only repeat the steps that showed the bug; this can miss a partial fix")
     .option("--jobs <count>", "worker threads for the hunt (default: one per core)")

@@ -4,9 +4,7 @@ import { randomInt } from "node:crypto";
 import { Command } from "commander";
 import { exitCode } from "../../../../core/result.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
-import { isDeterministic } from "../../../registry.ts";
 import { withDefaults } from "../../../run/resolve.ts";
-import type { ShrunkRun } from "../../../run/shrunk-run.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
 import { execute } from "../../execute.ts";
 import { refusedOption, storeOption } from "../../options/options.ts";
@@ -71,18 +69,9 @@ export function runCommand(): Command {
       const reduced = keep ? {} : await reduceFailure(executed, flags);
       const { shrunk } = reduced;
       if (executed.result.validity === "invalid") {
-        const { recordFailure } = await import("../../../findings/of-run.ts");
-        const { reproSession } = await import("./repro-gone.ts");
-        const simulated = isDeterministic(executed.plan) ? (shrunk as ShrunkRun | undefined) : undefined;
-        const findings = await recordFailure(executed, simulated, asked, new Date().toISOString(), {
-          ...reproSession(command),
-          notify() {},
-        });
-        printLines(
-          findings.map(
-            ({ id, repro }) => `  finding ${id}${repro ? `; to test a fix: ${repro}` : " is accepted"}`,
-          ),
-        );
+        const { saveCommandOf } = await import("../../../findings/of-run.ts");
+        const save = saveCommandOf(shrunk ?? executed, flags.store, project());
+        if (save !== undefined) printLines([`  Keep  ${save}`]);
       }
       await printReport(shrunk ?? executed);
       printJson({ ...runJson(executed), shrunk: shrunk && runJson(shrunk), ...crossCheckJson(reduced) });
