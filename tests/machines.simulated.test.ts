@@ -39,7 +39,7 @@ function run(machine: Machine, line: string) {
     ...MAIN,
     ...`run ${line} --seed 4 --shrink-budget 0 --store ${store}`.split(" "),
   ]);
-  const [report, folder = ""] = /report: (.*)report\.html/.exec(printed) ?? [""];
+  const [report, folder = ""] = /Report +(.*)report\.html/.exec(printed) ?? [""];
   const read = (name: string): string => fs.readFileSync(join(cwd, folder, name), "utf8");
   return {
     printed: printed

@@ -72,7 +72,7 @@ function bench(name: string, entry: GalleryEntry, store: string): void {
       `shrink ${run} --system ${system} --shrink-budget ${SHRINK_SECONDS} --json --store ${store}`,
     );
     const { directory, headline } = jsonOf(ended);
-    const [, extent = "not shrunk"] = /^Shrunk (to .*) in \d+ runs?/m.exec(ended.output) ?? [];
+    const [, extent = "not shrunk"] = /Shrunk +(to .*) in \d+ runs?/m.exec(ended.output) ?? [];
     print("shrink", ended.status === 1 && String(headline).includes(title), extent, ended);
     run = directory ?? run;
   }

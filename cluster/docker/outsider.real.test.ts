@@ -17,7 +17,7 @@ it.each([
   [containerLine("repro watch-loss"), /lost|miss/i],
 ])("%s shows its failure", async (line, anomaly) => {
   const { status, output } = await outsider(`${line} --only broken --trials 6`, home).ended;
-  expect([status, output.slice(output.indexOf("\nwith the bug  "))], output).toEqual([
+  expect([status, output.slice(output.indexOf("  With the bug  "))], output).toEqual([
     0,
     expect.stringMatching(anomaly),
   ]);

@@ -30,7 +30,7 @@ it.skipIf(missing !== undefined).each([
     ...faults,
   );
   expect(status, stdout + stderr).toBe(0);
-  expect(stdout).toMatch(/faults: .*partition x[1-9]/);
+  expect(stdout).toMatch(/Faults +.*partition x[1-9]/);
 });
 
 it.skipIf(missing !== undefined)("keep their disks, since their machine is out of reach", () => {
@@ -44,5 +44,5 @@ it.skipIf(missing !== undefined)("lose the requests of their clients", () => {
   const plan = { workload: "register", nodes: 1, duration: 4, seed: 1, faultSchedule: [step] };
   fs.writeFileSync(join(home, "lost.yaml"), JSON.stringify(plan));
   const { status, stdout, stderr } = runElsewhere("--plan", "lost.yaml");
-  expect([status, stdout], stderr).toEqual([0, expect.stringMatching(/faults: lost-request x[1-9]/)]);
+  expect([status, stdout], stderr).toEqual([0, expect.stringMatching(/Faults +lost-request x[1-9]/)]);
 });

@@ -88,7 +88,7 @@ it("members have networks of their own without root, where users may make namesp
   const script = `mount -t tmpfs run /run && ip link set lo up && exec ${main}`;
   const { status, stdout, stderr } = spawnSync("unshare", [...own, script], { cwd: home, encoding: "utf8" });
   expect({ status, stderr, stdout }).toMatchObject({ status: 0 });
-  expect(stdout).toMatch(/faults: partition x\d/);
+  expect(stdout).toMatch(/Faults +partition x\d/);
 });
 
 describe.each(places)("what a run at place $name cannot have", ({ name }) => {

@@ -469,7 +469,7 @@ export default defineConfig({ systems: [defineSystem({
       254,
       expect.stringMatching(/have used \S*project\/server.cjs of your working tree/),
     ]);
-    expect((await against('"built.cjs"', BUILD, false))[1]).toMatch(/Not checked: .* not isolated/);
+    expect((await against('"built.cjs"', BUILD, false))[1]).toMatch(/Not checked +.* not isolated/);
   });
 
   it.each(["project", "directory"])(

@@ -106,26 +106,28 @@ describe("a run", () => {
   it("says valid or vacuous by its exit code, with the seed that repeats it", () => {
     const { code, out } = shared(clean);
     expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^VALID/) });
-    expect(out).toMatch(/^ {2}Seed +Operations +Succeeded +Virtual time +Longest time without a write$/m);
-    expect(out).toMatch(/^ {2}1 +\d+ +\d+ +[\d.]+ s /m);
-    expect(existsSync(join(home, /report: (\S+)/.exec(out)?.[1] ?? "none"))).toBe(true);
+    expect(out).toMatch(
+      /^ {2}Operations +[\d,]+, of which [\d,]+ succeeded; the longest time without a write/m,
+    );
+    expect(out).toMatch(/^ {2}Run +raftkv on \d simulated nodes, [\d.]+ s, seed 1$/m);
+    expect(existsSync(join(home, /Report +(\S+)/.exec(out)?.[1] ?? "none"))).toBe(true);
     // Over before the first fault: it proves less than it claims.
     expect(faultline(["run", "-d", "1s", "-s", "1"])).toMatchObject({
       code: 2,
-      out: expect.stringMatching(/^VALID, BUT VACUOUS[\s\S]*repeat: npx faultline run /),
+      out: expect.stringMatching(/^VALID, BUT VACUOUS[\s\S]*Repeat +npx faultline run /),
     });
   });
 
   it("prints each checker's verdict only with --verbose", () => {
-    const verdict = /^ {2}valid +linearizable: /m;
+    const verdict = /^valid +linearizable: /m;
     expect(shared(clean).out).not.toMatch(verdict);
     expect(faultline([...clean, "--verbose"]).out).toMatch(verdict);
   });
 
   it("draws a seed of its own, and prints it", () => {
     const [first, second] = [1, 2].map(() => faultline(["run", "-d", "1s"]).out);
-    const seed = /^ {2}Seed .*\n {2}(\d+) /m.exec(first as string)?.[1] as string;
-    expect(second).not.toContain(`  ${seed} `);
+    const seed = /, seed (\d+)$/m.exec(first as string)?.[1] as string;
+    expect(second).not.toContain(`seed ${seed}\n`);
     faultline(["run", "-d", "1s", "-s", seed]);
     const again = latest("history.jsonl");
     const runs = readdirSync(join(home, "store/register")).filter((name) => name.includes(`-seed${seed}`));
@@ -294,7 +296,7 @@ describe("a failure", () => {
       ]);
       expect(code).toBe(1);
       expect(out).toMatch(/^INVALID/m);
-      const line = /repeat: npx faultline (run .*)/.exec(out)?.[1] as string;
+      const line = /Repeat +npx faultline (run .*)/.exec(out)?.[1] as string;
       const found = [latest("history.jsonl"), latest("result.json")];
       expect(faultline([...split(line), "--shrink-budget", "0"]).code).toBe(1);
       expect([latest("history.jsonl"), latest("result.json")]).toEqual(found);
@@ -313,7 +315,7 @@ describe("a failure", () => {
     const { code, out } = faultline(["run", "--bug", "quorum-half", "-s", "5", "-d", "20s"]);
     expect(code).toBe(1);
     const [, nodes, faults, operations] =
-      /^Shrunk to (\d+) nodes, (\d+) faults?, (\d+) operations? in/m.exec(out) ?? [];
+      /Shrunk +to (\d+) nodes, (\d+) faults?, (\d+) operations? in/m.exec(out) ?? [];
     expect(Number(nodes)).toBeLessThanOrEqual(3);
     expect(Number(faults) + Number(operations)).toBeLessThanOrEqual(10);
     const small = [latest("history.jsonl"), latest("result.json")];
@@ -326,7 +328,7 @@ describe("a failure", () => {
     const { code, out } = faultline(["hunt", "txn-sees-own-puts", "--shrink-budget", "5", "--jobs", "1"]);
     expect(code).toBe(1);
     expect(out).toMatch(/^seed \d+:\nINVALID[\s\S]*violated: .*bank/m);
-    expect(out).toMatch(/^Shrunk to 3 nodes, /m);
+    expect(out).toMatch(/Shrunk +to 3 nodes, /m);
     expect(JSON.parse(latest("result.json")).contrasts).toMatchObject({ seeds: 20, failing: 20 });
     expect(faultline(["hunt", "vote-twice", "--all"])).toMatchObject({
       code: 254,

@@ -4,6 +4,7 @@ import { capital, counted } from "../../reports/html/format.ts";
 import { studyPage } from "../../reports/study/page.ts";
 import type { Plot } from "../../reports/study/plots.ts";
 import { sectionOfTable } from "../../reports/study/table.ts";
+import { fieldsOf } from "../campaign/output/layout.ts";
 import {
   type Section,
   type Summary,
@@ -56,17 +57,21 @@ export function summaryOfComparison(
       ? { verdict: "unknown", label: "cannot tell" }
       : { verdict: worse ? "invalid" : "valid", label: worse ? "worse" : "not worse" }),
     headline: headlineOf(found, sides),
-    // Beside findings, a terminal is sure to keep only two facts, which name the sides.
-    facts: [...(worse ? [] : caveats), ...originOf(comparison, sides).map((line) => span("muted", line))],
+    brief: {
+      fields: [
+        ...fieldsOf("Compared", originOf(comparison, sides)),
+        ...fieldsOf("Warning", caveats),
+        ...fieldsOf("Next", [...steps, ...nextSteps(found, sides)]),
+      ],
+    },
+    facts: [
+      ...caveats,
+      ...originOf(comparison, sides).map((line) => span("muted", line)),
+      ...steps,
+      ...nextSteps(found, sides),
+    ],
     sections: [
-      { title: "Remarks", from: "terminal", notes: worse ? caveats : [], isWhole: true },
       ...open.map(sectionOfTable),
-      {
-        title: "What to do next",
-        from: "terminal",
-        notes: [...steps, ...nextSteps(found, sides)],
-        isWhole: true,
-      },
       ...folded.map((table): Section => ({ ...sectionOfTable(table), from: "markdown" })),
       { title: "How this was compared", from: "markdown", notes: methodOf(comparison, sides) },
     ],

@@ -31,8 +31,7 @@ export interface ReviewSession {
 
 export type ShrinkEvent =
   | { readonly kind: "shrinking"; readonly best: Plan; readonly cpuSeconds: number; readonly budget: number }
-  /** If `isReviewed`, a finding is going to give its headline and its commands. */
-  | { readonly kind: "shrunk"; readonly run: ShrunkRun; readonly isReviewed: boolean };
+  | { readonly kind: "shrunk"; readonly run: ShrunkRun };
 
 export function isInterrupted({ signal }: Pick<ReviewSession, "signal">): boolean {
   return signal?.aborted === true;
@@ -41,7 +40,6 @@ export function isInterrupted({ signal }: Pick<ReviewSession, "signal">): boolea
 interface Shrinking {
   readonly budget?: number | undefined;
   readonly ignored?: (run: Run) => Ignored;
-  readonly isReviewed?: boolean;
   readonly failed?: Run | undefined;
   readonly original: RunLocation | undefined;
 }
@@ -55,7 +53,6 @@ export async function shrinkIn(
     ignored,
     original,
     failed,
-    isReviewed = false,
   }: Shrinking,
 ): Promise<ShrunkRun> {
   const { project, store, signal } = session;
@@ -65,6 +62,6 @@ export async function shrinkIn(
     { store, budget, isUsual: session.shrinkBudget === undefined, ignored, original, failed, signal },
     (best, cpuSeconds, limit) => session.notify({ kind: "shrinking", best, cpuSeconds, budget: limit }),
   );
-  session.notify({ kind: "shrunk", run, isReviewed });
+  session.notify({ kind: "shrunk", run });
   return run;
 }

@@ -107,7 +107,7 @@ export class Simulator {
     const shrunk =
       ready ??
       (await bestEffort("the shrunk run", () =>
-        shrinkIn(this.#session, plan, { budget: this.#budget, ignored, original, failed, isReviewed: true }),
+        shrinkIn(this.#session, plan, { budget: this.#budget, ignored, original, failed }),
       ));
     if (shrunk === undefined) return undefined;
     const shows = evidenceIn(shrunk, shrunk.plan, given);

@@ -36,7 +36,7 @@ it("the night has a part in containers", async () => {
   const matrices = suite.matrices.filter(({ name }) => name === "containers");
   fs.writeFileSync(join(home, "part.json"), JSON.stringify({ ...suite, matrices }));
   const { status, output } = await outsider("suite part.json", home).ended;
-  expect([status, output]).toEqual([0, expect.stringMatching(/all 2 tests passed/)]);
+  expect([status, output]).toEqual([0, expect.stringMatching(/All 2 tests of \S+ passed/)]);
 });
 
 // This file runs alone, since on busy cores a cluster with an election timeout of half a second may not keep its leader.

@@ -34,7 +34,7 @@ async function project() {
   return made;
 }
 
-const repeatOf = (stdout) => /repeat: npx faultline (.*)/.exec(stdout)[1];
+const repeatOf = (stdout) => /Repeat +npx faultline (.*)/.exec(stdout)[1];
 
 describe("a project", () => {
   it("works from the packed tarball, without test scaffolding", () => {
@@ -59,7 +59,7 @@ describe("a project", () => {
     const found = await cli("run --set bug=true -d 10s -s 1 -n 5 --shrink-budget 30");
     expect(found).toMatchObject({
       status: 1,
-      stdout: expect.stringMatching(/Shrunk to \d nodes, 0 faults, [23] operations/),
+      stdout: expect.stringMatching(/Shrunk +to \d nodes, 0 faults, [23] operations/),
     });
     expect((await cli("replay")).stdout).toContain("IDENTICAL");
     const again = await cli(`${repeatOf(found.stdout)} --shrink-budget 0`);
@@ -130,7 +130,7 @@ describe("a project", () => {
     writeFileSync(join(home, "system.ts"), refusing);
     expect(await cli("run -d 5s -s 1 -f none")).toMatchObject({
       status: 2,
-      stdout: expect.stringMatching(/most common error, \d+ times: .*read-only/),
+      stdout: expect.stringMatching(/most common, \d+ times: .*read-only/),
     });
   });
 

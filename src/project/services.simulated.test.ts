@@ -153,7 +153,7 @@ describe("the bugs of libraries from npm", () => {
     const hunt = `hunt --system ${system} --faults ${fault} ${load} --seed 1 --jobs 1 --trials 60 --shrink-budget 0 --verbose`;
     const { status, stdout } = await cli(hunt);
     expect({ status, stdout }).toMatchObject({ status: 1, stdout: expect.stringContaining(finding) });
-    const repeat = /repeat: npx faultline (.*)/.exec(stdout)[1];
+    const repeat = /Repeat +npx faultline (.*)/.exec(stdout)[1];
     expect(await cli(`${repeat.replaceAll("'", "")} --set control=true`)).toMatchObject({ status: 0 });
   });
 });

@@ -41,6 +41,6 @@ describe.each([
     const ran = promisify(execFile)(process.execPath, words, { cwd: folder, env: { ...process.env, ETCD } });
     const { stdout } = await ran.catch((error) => error);
     rmSync(store, { recursive: true });
-    expect(stdout).toMatch(/violated: .*durability/);
+    expect(stdout).toMatch(/Violated +.*durability/);
   });
 });

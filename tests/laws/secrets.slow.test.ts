@@ -97,7 +97,7 @@ it("prints paths that a shell expands", async () => {
   });
   expect(out + err).not.toContain("marmalade");
   expect(err).toContain("the secret DB_PASSWORD is a plain word");
-  const [, report] = /report: +(.*)/.exec(out);
+  const [, report] = /Report +(.*)/.exec(out);
   const exists = (env) => spawnSync("sh", ["-c", `test -f ${report}`], { cwd, env, encoding: "utf8" });
   expect(exists(env).status).toBe(0);
   expect(exists({ ...env, DB_PASSWORD: "" }).stderr).toContain("DB_PASSWORD");

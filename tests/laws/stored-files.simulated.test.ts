@@ -184,9 +184,7 @@ describe("a store whose bug is fixed", () => {
     const shown = summaryOfSuite(outcome, "");
     expect([outcome.state, shown.exitCode], path).toEqual(["unknown", 2]);
     const textOf = (file: string): string => fs.readFileSync(join(outcome.directory, file), "utf8");
-    const terminal = terminalLines(shown, { isVerbose: false, isRemote: false, rest: "index.html" })
-      .map(plain)
-      .join("\n");
+    const terminal = terminalLines(shown, { isVerbose: false, isRemote: false }).map(plain).join("\n");
     for (const text of [terminal, ...["summary.json", "junit.xml", "summary.md", "index.html"].map(textOf)]) {
       expect(text).toContain(path);
       expect(text).toContain("rm -r");

@@ -21,7 +21,7 @@ it("the line that repeats a failure keeps the duration that it takes", async () 
     args: `${RUN} --system expiring --faults none --duration 60s --rate 1`,
     ...expired,
   });
-  const [, again] = /repeat: npx faultline (.*)/.exec(out);
+  const [, again] = /Repeat +npx faultline (.*)/.exec(out);
   await project.check({ args: `${again} --shrink-budget 0`, ...expired });
 });
 

@@ -121,7 +121,7 @@ it("runs a YAML system with its client, and shows the stack and the log of a cra
   expect(stdout).toMatch(
     /Crash: n1 ended with "TypeError: Cannot read (.*\n)+ +at answer \(server\.cjs:4:\d+\)/,
   );
-  expect(stdout).toMatch(/repeat: npx faultline run .*--system /);
+  expect(stdout).toMatch(/Repeat +npx faultline run .*--system /);
   expect(readFileSync(join(home, "store/latest/members/n1.log"), "utf8")).toMatch(
     /^2023-11-14T22:13:\S+Z at 5$/m,
   );

@@ -3,8 +3,7 @@ import { counted } from "../../../reports/html/format.ts";
 import { countTile } from "../../../reports/html/frame.ts";
 import { faultsTile } from "../../../reports/summary/tiles.ts";
 import { tallyOf } from "../../findings/words.ts";
-import { exitCodeOf, type Summary, type TestCase, type Text } from "../output/summary.ts";
-import { figureLines } from "../output/terminal.ts";
+import { exitCodeOf, type Summary, type TestCase } from "../output/summary.ts";
 import type { ExploreOutcome } from "./campaign.ts";
 import { coverageLine } from "./summary.ts";
 
@@ -18,6 +17,7 @@ export function summaryOfExploration(outcome: ExploreOutcome): Summary {
   const headline = [reason ?? (validity === "valid" ? pass : ""), tallyOf(findings)]
     .filter(Boolean)
     .join("; ");
+  const extentOfCases = `${coverageLine(coverage)} in ${Math.round(seconds)} s${remaining > 0 ? `; at least ${remaining} more did not run` : ""}`;
   const whole: TestCase = {
     name: "every case was run",
     element: validity === "unknown" ? "error" : remaining > 0 ? "skipped" : undefined,
@@ -37,22 +37,10 @@ export function summaryOfExploration(outcome: ExploreOutcome): Summary {
       countTile(coverage.calls, "call", " to dependencies"),
       faultsTile(scope),
     ],
-    facts: [
-      `${coverageLine(coverage)} in ${Math.round(seconds)} s${remaining > 0 ? `; at least ${remaining} more did not run` : ""}`,
-    ],
+    facts: [extentOfCases],
+    brief: { fields: [["Cases", extentOfCases]] },
     findings,
     scope,
     tests: [["explore", [whole]]],
   };
-}
-
-/** The figures of an exploration that has passed, for a terminal. */
-export function figuresOfExploration({ coverage, seconds }: ExploreOutcome): Text[] {
-  return figureLines({
-    Cases: coverage.cases,
-    "Not run": coverage.remaining > 0 ? `at least ${coverage.remaining}` : undefined,
-    Operations: coverage.operations,
-    Calls: coverage.calls || undefined,
-    Time: `${Math.round(seconds)} s`,
-  });
 }

@@ -90,5 +90,5 @@ export function forecastLine({ seconds, budget }: Estimate): string {
   const start = `At this pace, a verdict needs about ${time(seconds)}`;
   return seconds <= budget
     ? `${start} of the budget of ${time(budget)}.`
-    : `${start}, but the budget is ${time(budget)}. This is a rough estimate, and the hunt can still find bugs. If the time runs out, the verdict says which budget to use.`;
+    : `${start}, but the budget is ${time(budget)}. Bugs can still be found.`;
 }

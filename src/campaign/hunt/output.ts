@@ -1,7 +1,7 @@
 /** The summary of a hunt. */
 import { unmetAssertions } from "../../../core/result/assertions/summary.ts";
 import { nameOf } from "../../../reports/explain/name.ts";
-import { amount, capital, counted } from "../../../reports/html/format.ts";
+import { amount, capital, counted, listed } from "../../../reports/html/format.ts";
 import { countTile } from "../../../reports/html/frame.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
 import { faultsTile, runsTile } from "../../../reports/summary/tiles.ts";
@@ -13,6 +13,7 @@ import { repeatLine } from "../../run/repeat-line.ts";
 import { coverageLine } from "../explore/summary.ts";
 import type { Listing } from "../output/files.ts";
 import { verdictTest } from "../output/junit.ts";
+import { type Field, fieldsOf } from "../output/layout.ts";
 import {
   errorSection,
   exitCodeOf,
@@ -23,7 +24,6 @@ import {
   type TestCase,
   type Text,
 } from "../output/summary.ts";
-import { figureLines } from "../output/terminal.ts";
 import { UNDECLARED } from "../space/space.ts";
 import { runsIn, totalOf } from "./accounts.ts";
 import { strategySection, titleOfStrategy } from "./accounts-output.ts";
@@ -50,7 +50,7 @@ const RERUNS = {
 };
 
 /** A finding has its name only once it is reviewed, so violations are named only where their reruns differ. */
-export function rerunLines({ reruns = [] }: HuntSummary): string[] {
+function rerunLines({ reruns = [] }: HuntSummary): string[] {
   const [first] = reruns;
   if (first && reruns.every(({ outcome }) => outcome === first.outcome))
     return [`${reruns.length === 1 ? "the" : "each"} violation ${RERUNS[first.outcome]}`];
@@ -95,6 +95,7 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
       ...(accounts ? injectionTiles(accounts.uses) : [faultsTile(scope)]),
     ],
     facts: [...factsOfHunt(outcome, isVerbose), span("muted", `seed ${seed}`)],
+    brief: { fields: fieldsOfHunt(outcome) },
     findings,
     sections: [
       errorSection(errors),
@@ -106,8 +107,7 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
   };
 }
 
-/** What is known before the findings are shrunk. */
-export function factsOfHunt(summary: HuntSummary, isVerbose: boolean, cpuSeconds?: number): Text[] {
+export function factsOfHunt(summary: HuntSummary, isVerbose: boolean): Text[] {
   const { coverage, explored } = summary;
   const { runs, operations, seconds } = effortOf(summary);
   const cases = explored ? [coverageLine(explored)] : [];
@@ -118,7 +118,7 @@ export function factsOfHunt(summary: HuntSummary, isVerbose: boolean, cpuSeconds
   return [
     ...cases,
     `${counted(runsIn({ runs }), "run")}${explored && summary.accounts ? " in all" : ""}: ${runs.valid} valid, ${runs.invalid} invalid, ${runs.unknown} unknown${runs.broken > 0 ? `, ${runs.broken} broken` : ""}`,
-    `${counted(operations, "operation")} in ${Math.round(seconds)} ${unit}${cpuSeconds === undefined ? "" : `, ${cpuSeconds.toFixed(1)} CPU-seconds`}`,
+    `${counted(operations, "operation")} in ${Math.round(seconds)} ${unit}`,
     [span("strong", "covered:"), ` ${sharesOf(coverage).join(", ")}`],
     ...(isVerbose ? rarityLine(summary) : []),
     ...rerunLines(summary),
@@ -126,21 +126,42 @@ export function factsOfHunt(summary: HuntSummary, isVerbose: boolean, cpuSeconds
   ];
 }
 
-/** The figures of a hunt in which no run has failed, for a terminal. */
-export function figuresOfHunt(summary: HuntSummary): Text[] {
-  const { coverage } = summary;
+function fieldsOfHunt(summary: HuntSummary): Field[] {
   const { runs, operations, seconds } = effortOf(summary);
-  const share = ({ covered, missed }: Covered): string | undefined =>
-    covered.length + missed.length > 0 ? `${covered.length} of ${covered.length + missed.length}` : undefined;
-  return figureLines({
-    Runs: runsIn({ runs }),
-    "Without a verdict": runs.unknown + runs.broken || undefined,
-    Operations: operations,
-    [isDeterministic(summary) ? "Virtual time" : "Time"]: `${Math.round(seconds)} s`,
-    Workloads: share(coverage.workloads),
-    Faults: share(coverage.faults)?.concat(undeclaredIn(coverage)),
-    "Coverage points": share(coverage.points),
-  });
+  const time = `${Math.round(seconds)} ${isDeterministic(summary) ? "virtual seconds" : "seconds"}`;
+  const undecided = runs.unknown + runs.broken;
+  const others = [
+    runs.invalid > 0 ? `${runs.invalid} failed` : [],
+    undecided > 0 ? `${undecided} had no verdict` : [],
+  ].flat();
+  const { covered, missed } = summary.coverage.points;
+  const points =
+    covered.length + missed.length > 0 && runs.invalid === 0
+      ? `, ${covered.length} of ${covered.length + missed.length} coverage points`
+      : "";
+  return [
+    [
+      "Runs",
+      `${amount(runsIn({ runs }))}${others.length > 0 ? ` (${others.join(", ")})` : ""}, with ${amount(operations)} operations in ${time}${points}`,
+    ],
+    ["Tried", summary.validity === "unknown" ? triedIn(summary.coverage) : undefined],
+    ...fieldsOf("Rerun", rerunLines(summary)),
+  ];
+}
+
+/** "5 of 26 kinds of fault and 2 of 3 workloads" */
+function triedIn(coverage: HuntCoverage): string {
+  const share = ({ covered, missed }: Covered, one: string, many: string): string[] =>
+    covered.length + missed.length > 0
+      ? [`${covered.length} of ${counted(covered.length + missed.length, one, many)}`]
+      : [];
+  const faults = share(coverage.faults, "kind of fault", "kinds of fault").map(
+    (text) => text + undeclaredIn(coverage),
+  );
+  const workloads = share(coverage.workloads, "workload", "workloads").filter(
+    (text) => text !== "1 of 1 workload",
+  );
+  return listed([...(faults.length > 0 ? faults : ["no fault"]), ...workloads]);
 }
 
 function rarityLine({ accounts }: HuntSummary): Text[] {
@@ -154,18 +175,15 @@ function effortOf({ accounts, trials, operations, seconds }: HuntSummary): Retur
 }
 
 export function verdictWords(summary: HuntSummary): string {
-  const { validity, reason = "", findings, trials, explored, accounts, rounds = 0 } = summary;
+  const { validity, reason = "", findings, explored, accounts, rounds = 0 } = summary;
   const { runs } = effortOf(summary);
   const other = findings.length > 0 ? "other " : "";
   const checked = runs.valid + runs.invalid;
-  const scripted = checked - trials.valid - trials.invalid;
   const cases = explored?.cases && !accounts ? ` and ${counted(explored.cases, "explored case")}` : "";
   const repeated = rounds > checked ? `, which ran the workload ${counted(rounds, "time")}` : "";
-  // The trials include the cases that failed.
-  const isSplit = scripted > 0 && runs.invalid === 0;
   return {
     invalid: "",
-    valid: `no ${other}violation in ${counted(checked, "run")}${isSplit ? `, ${amount(scripted)} of them scripted` : repeated}${cases}`,
+    valid: `no ${other}violation in ${counted(checked, "run")}${repeated}${cases}, with ${triedIn(summary.coverage)}`,
     unknown: reason,
     broken: `no ${other}violation was found, but ${counted(runs.broken, "run")} ended with an error`,
   }[validity];

@@ -10,7 +10,6 @@ import { conduct, type Engine } from "../engine.ts";
 import { search } from "../recheck/search.ts";
 import type { Session } from "../session.ts";
 import { publish } from "./files.ts";
-import { HALF_SCREEN, rowsOf } from "./half-screen.ts";
 import { renderJUnit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
 import { renderPage } from "./page.ts";
@@ -28,7 +27,7 @@ const summaryOf = ({ rolls }: { rolls: number[] }): Summary => ({
   scope: undefined,
 });
 const terminal = (summary: Summary): string =>
-  terminalLines(summary, { isVerbose: true, isRemote: false, rest: "" }).map(plain).join("\n");
+  terminalLines(summary, { isVerbose: true, isRemote: false }).map(plain).join("\n");
 
 it("gives a new kind of campaign its page, JUnit file and summary", async () => {
   const store = mkdtempSync(join(tmpdir(), "faultline-output-"));
@@ -102,8 +101,9 @@ it("has a finding's script ready to paste, and one command in a terminal", () =>
   const script = ["nodes: 3", "script:", '  - { f: read, key: "```" }'];
   const summary = { ...found, findings: [{ ...finding, script, repro: "npx faultline repro F-123456" }] };
   expect(renderMarkdown(summary)).toContain(["````yaml", ...script, "````"].join("\n"));
-  const text = terminalLines(summary, { isVerbose: false, isRemote: false, rest: "" }).map(plain).join("\n");
-  expect(text.replace(/ +# the same.*/, "")).toContain(script.join("\n      "));
+  const text = terminalLines(summary, { isVerbose: false, isRemote: false }).map(plain).join("\n");
+  expect(text).toMatch(/F-\w+ {2}new.*\n {4}- \{ f: read/);
+  expect(terminal(summary)).toContain(script.join("\n    "));
   expect(text.match(/npx faultline \w+/g)).toEqual(["npx faultline repro"]);
 });
 
@@ -153,54 +153,43 @@ it("takes no text for markup", () => {
 
 const many = <T>(make: (i: number) => T): T[] => Array.from({ length: 30 }, (_, i) => make(i));
 const briefly = (summary: Summary): string[] =>
-  terminalLines(summary, { isVerbose: false, isRemote: false, rest: "the page" }).map(plain);
+  terminalLines(summary, { isVerbose: false, isRemote: false }).map(plain);
 
-it("fits many findings into half a screen, and keeps the end of the first failing one's script", () => {
+it("explains the first failing findings, names the others, and ends with the verdict", () => {
   const script = many((i) => `- step ${i}`);
-  const findings = many((i) => ({
-    ...finding,
-    id: `F-${i}`,
-    fails: i > 0,
-    script,
-    repro: `npx faultline repro F-${i}`,
-  }));
+  const findings = many((i) => ({ ...finding, id: `F-${i}`, fails: i >= 20, script }));
   const summary = { ...found, findings, sections: [] };
-  const lines = briefly(summary);
-  expect(rowsOf(lines)).toBeLessThan(HALF_SCREEN.rows);
-  expect(lines.join("\n")).toMatch(/F-1 new.*left out.*step 29.*report: .*See the page for the rest\.$/s);
-  expect(lines.join("\n").match(/npx .*/g)).toEqual(["npx faultline repro F-1"]);
-  expect(lines.join("\n")).toContain("F-2 new");
-  expect(terminal(summary).match(/step 0/g)).toHaveLength(29);
+  const text = briefly(summary).join("\n");
+  expect(text.match(/^F-\d+/gm).map((id) => Number(id.slice(2)))).toEqual([
+    0, 1, 2, 3, 4, 23, 24, 25, 26, 27, 28, 29, 20, 21, 22,
+  ]);
+  expect(text).toMatch(/and 15 more findings.*F-20 .*step 29\n.*left out.*Report .*\n\nINVALID/s);
+  expect(text.match(/step 29/g)).toHaveLength(3);
+  expect(terminal(summary).match(/step 0/g)).toHaveLength(10);
 });
 
-it("names each of a few failing findings, however little room is left", () => {
-  const findings = [1, 2].map((i) => ({ ...finding, id: `F-${i}`, caveat: many((row) => `caveat ${row}`) }));
-  expect(briefly({ ...found, findings, sections: [] }).join("\n")).toMatch(/F-1 new.*F-2 new/s);
+it("always prints what weakens a finding", () => {
+  const findings = many((i) => ({ ...finding, id: `F-${i}`, caveat: `caveat ${i}.` }));
+  const text = briefly({ ...found, findings, sections: [] }).join("\n");
+  for (const { caveat } of findings) expect(text).toContain(caveat);
 });
 
-it("fits a long account into half a screen, without its least important steps", () => {
+it("shortens a long account by its least important steps", () => {
   const explanation = ["! fault", ...many((i) => `step ${i}.`), "✗ wrong"];
   const findings = [{ ...finding, fails: true, explanation, lesserSteps: many((i) => 30 - i) }];
   const summary = { ...found, findings, sections: [] };
-  const lines = briefly(summary);
-  expect(rowsOf(lines)).toBe(HALF_SCREEN.rows - 2);
-  expect(lines.join("\n")).toMatch(
-    /! fault\n +step \d+\..*step 29\.\n +✗ wrong.*See the page for the rest\.$/s,
+  expect(briefly(summary).join("\n")).toMatch(
+    /! fault\n +step 21\..*step 29\.\n +✗ wrong\n +\(21 steps are left out/s,
   );
-  expect(lines.join("\n")).not.toContain("step 0.");
   expect(terminal(summary)).toContain("step 0.");
 });
 
-it("says what was not tried and how to go on, however much else there is", () => {
-  const scope = {
-    checked: [],
-    notCompared: [],
-    notTried: [{ what: "kill", why: "no time", remedy: "Wait." }],
-  };
-  const facts = [...many((i) => `cell ${i}`), "resume: this"];
-  const lines = briefly({ ...found, findings: [], facts, scope, sections: [errorSection(many(String))] });
-  expect(rowsOf(lines)).toBeLessThan(HALF_SCREEN.rows);
-  expect(lines).toEqual(expect.arrayContaining(["  Not tested: kill (no time). Wait.", "  resume: this"]));
+it("says after the verdict what was not tried, however many errors there are", () => {
+  const notTried = [{ what: "kill", why: "no time", remedy: "Wait." }];
+  const scope = { checked: [], notCompared: [], notTried };
+  const lines = briefly({ ...found, findings: [], facts: [], scope, sections: [errorSection(many(String))] });
+  expect(lines.length).toBeLessThan(10);
+  expect(lines.slice(-2)).toEqual([expect.stringMatching(/^INVALID/), "  Not tested  kill (no time). Wait."]);
 });
 
 it("cuts a long message before its remedy", () => {
@@ -211,12 +200,6 @@ it("cuts a long message before its remedy", () => {
   for (const text of [briefly(summary).join("\n"), textOf(renderPage(summary, String))])
     expect(text).toContain("…; raise --budget");
   expect(renderMarkdown(summary)).toMatch(/….* Wait\./);
-});
-
-it("labels a script in a comment that takes no further row", () => {
-  const own = { id: "F-123456", fails: true, script: ["script:"], repro: "npx faultline repro F-123456" };
-  const lines = briefly({ ...found, findings: [{ ...finding, ...own }] });
-  expect(rowsOf(lines.filter((line) => /script: +# the same failure.*repro F-123456/.test(line)))).toBe(1);
 });
 
 it("gives each test of JUnit its time, and counts no time twice", () => {

@@ -1,13 +1,11 @@
-/** The scope of a verdict on a terminal: its guarantees, the caveats that could change a decision, and a count of the others. */
+/** The scope of a verdict on a terminal: its guarantees, and the caveats that could change a decision. */
 import type { Omissions, Scope } from "../../../core/scope.ts";
-import { capital, counted } from "../../../reports/html/format.ts";
 import { caveatsOf } from "../../../reports/scope/decisive.ts";
 import { namedGuarantees } from "../../../reports/scope/guarantees.ts";
 import {
   CHECKED,
   clause,
   type Extent,
-  FULL,
   fullLines,
   type Group,
   groupsOf,
@@ -15,66 +13,52 @@ import {
   some,
   withRemedy,
 } from "../../../reports/scope/words.ts";
-import { pointerTo, rowsOf } from "./half-screen.ts";
-import { span, type Text } from "./summary.ts";
+import { type Field, WIDTH } from "./layout.ts";
 
-/** Once the caveats have taken so many rows, further ones are only named. */
-const ROWS = { usual: 6, tight: 2 };
-const MOST = { guarantees: 4, caveats: 4, rowsOfCaveat: 2 };
-/** Ever shorter forms of a caveat. */
+/** The columns beside the longest label. */
+const ROOM = WIDTH - "  Not checked  ".length;
+/** Further caveats are only named. */
+const MOST_CAVEATS = { usual: 3, tight: 1 };
+/** Ever shorter forms of a caveat. The first that fits two lines is printed. */
 const EXTENTS: readonly Extent[] = [5, 3, 2, 1].map((names) => ({ names, details: 1, length: 120 }));
 const NAMES_ONLY: Extent = { names: 8, details: 0, length: 60 };
 
 interface Reader {
   readonly isVerbose: boolean;
-  /** The flag or the page that shows everything. */
-  readonly rest: string;
   /** Whether the scope shares its screen with a failure, which needs the room. */
   readonly isTight?: boolean;
 }
 
-export function scopeText(scope: Partial<Scope>, { isVerbose, rest, isTight = false }: Reader): Text[] {
-  if (isVerbose) return fullLines(scope).map(({ label, text }) => labelled(label, text));
-  const guarantees = namedGuarantees(scope, MOST.guarantees);
-  const { decisive, others } = caveatsOf(scope);
-  const routine = counted(others, "routine caveat");
-  const count = rest.startsWith("--")
-    ? `Add ${rest} to see ${routine}.`
-    : `${capital(rest)} lists ${routine}.`;
+export function scopeFields(scope: Partial<Scope>, { isVerbose, isTight = false }: Reader): Field[] {
+  if (isVerbose) return fullLines(scope).map(({ label, text }) => [label, text]);
+  const guarantees = [4, 3, 2].map((most) => namedGuarantees(scope, most));
   return [
-    ...(guarantees ? [labelled(CHECKED, `${guarantees}.`)] : []),
-    ...caveatLines(decisive, isTight ? ROWS.tight : ROWS.usual, rest),
-    ...(others > 0 && !isTight ? [span("muted", count)] : []),
+    [CHECKED, fitting(guarantees, ROOM)],
+    ...caveatFields(caveatsOf(scope).decisive, MOST_CAVEATS[isTight ? "tight" : "usual"]),
   ];
 }
 
-function caveatLines(omissions: Omissions, rows: number, rest: string): Text[] {
+function caveatFields(omissions: Omissions, most: number): Field[] {
   const all = PARTS.flatMap(([part, label]) => groupsOf(omissions[part]).map((group) => ({ label, group })));
-  const [lines, unexplained]: [Text[], string[]] = [[], []];
-  let isCut = false;
-  for (const { label, group } of all.sort((a, b) => rankOf(a.group) - rankOf(b.group))) {
-    if (lines.length >= MOST.caveats || rowsOf(lines) >= rows) {
-      unexplained.push(...group.map(({ what }) => what));
-      continue;
-    }
-    const textOf = (extent: Extent): string => withRemedy(clause(group, extent), group).replace(/\s+/g, " ");
-    const forms = EXTENTS.map(textOf);
-    const text = forms.find((form) => rowsOf([`  ${label}: ${form}`]) <= MOST.rowsOfCaveat) ?? forms.at(-1);
-    lines.push(labelled(label, text));
-    isCut ||= text !== textOf(FULL);
-  }
-  if (unexplained.length > 0)
-    lines.push(labelled("Also left out", `${some([...new Set(unexplained)], NAMES_ONLY)}.`));
-  const pointer = span("muted", ` ${pointerTo(rest)}`);
-  return isCut || unexplained.length > 0 ? lines.with(-1, [lines.at(-1), pointer]) : lines;
+  all.sort((a, b) => rankOf(a.group) - rankOf(b.group));
+  // To name a single caveat would save nothing.
+  const others = all.length > most + 1 ? all.splice(most) : [];
+  const names = [...new Set(others.flatMap(({ group }) => group.map(({ what }) => what)))];
+  return [
+    ...all.map(({ label, group }): Field => {
+      const forms = EXTENTS.map((extent) => withRemedy(clause(group, extent), group).replace(/\s+/g, " "));
+      return [label, fitting(forms, 2 * ROOM)];
+    }),
+    ["Left out", names.length > 0 ? `${some(names, NAMES_ONLY)}; --verbose says why` : undefined],
+  ];
+}
+
+function fitting(forms: readonly string[], room: number): string | undefined {
+  return forms.find(({ length }) => length <= room) ?? forms.at(-1);
 }
 
 /** What prevents a pass comes first, then what a run has skipped or altered, and then what the user can remedy. */
 function rankOf(group: Group): number {
   if (group.some(({ isRequired }) => isRequired)) return 0;
   return group[0].remark ? 1 : group[0].remedy ? 2 : 3;
-}
-
-function labelled(label: string, text: Text): Text {
-  return [span("strong", `${label}:`), " ", text];
 }

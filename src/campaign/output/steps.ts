@@ -14,9 +14,8 @@ const DECISIVE = / {2}# |\{ (?:fault|heal): |\bf: (?:start|heal)-| s {2}nemesis 
  * gives up the steps that its run did not reach.
  */
 export function shortScript(script: readonly string[]): Text[] {
-  const lines = script
-    .slice(Math.max(0, script.findIndex(isStep)))
-    .map((line) => line.replace(/^ {2}(?=[-#])/, ""));
+  const start = script.findIndex((line) => isStep(line) || line.trimStart().startsWith("# "));
+  const lines = start < 0 ? [] : script.slice(start).map((line) => line.replace(/^ {2}(?=[-#])/, ""));
   const steps = [...lines.keys()].filter((i) => isStep(lines[i] as string));
   const unreached = steps.findIndex((i) => lines[i]?.endsWith(NOT_REACHED));
   const lesser = steps

@@ -7,6 +7,7 @@ import type { SummaryPage, Verdict } from "../../../reports/summary/page.ts";
 import { hasContent, type Section } from "../../../reports/summary/section.ts";
 import { span, type Text } from "../../../reports/summary/text.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
+import type { Field } from "./layout.ts";
 
 export { toneOf, type Verdict } from "../../../reports/summary/page.ts";
 export { numeric, type Section, titleOf } from "../../../reports/summary/section.ts";
@@ -24,8 +25,13 @@ export interface Summary extends SummaryPage {
   readonly findings?: readonly Shown[];
   /** The test cases for build servers, by their group. One for the verdict is added if there are none, or if they hide that it fails. */
   readonly tests?: Iterable<readonly [group: string, cases: readonly TestCase[]]>;
-  /** How many of the last facts a terminal never leaves out. The default is 1. */
-  readonly vitalFacts?: number;
+  /** What a terminal says in place of the headline and the facts. By default, each fact is a note. */
+  readonly brief?: {
+    readonly headline?: string;
+    readonly fields: readonly Field[];
+    /** False if the answer is about something else, as that of a study is. */
+    readonly namesGuarantees?: boolean;
+  };
 }
 
 export interface Shown extends TrackedFinding {

@@ -1,7 +1,7 @@
 /** A table as lines of a terminal, which fit its width wherever the cells can be broken between words. */
 import { sumOf } from "../../../core/statistics.ts";
 import { widthOf } from "../../../reports/html/width.ts";
-import { HALF_SCREEN } from "./half-screen.ts";
+import { WIDTH } from "./layout.ts";
 import { type Section, spansOf, type Text, titleOf } from "./summary.ts";
 
 const GAP = "  ";
@@ -28,14 +28,17 @@ function partsOf(widths: readonly number[], keyColumns = widths.length): number[
   for (let column = keyColumns; column < widths.length; column++) {
     const last = parts.at(-1) as number[];
     const width = sumOf([...last, column].map((i) => GAP.length + (widths[i] as number)));
-    if (width > HALF_SCREEN.columns && last.length > keys.length) parts.push([...keys, column]);
+    if (width > WIDTH && last.length > keys.length) parts.push([...keys, column]);
     else last.push(column);
   }
   return parts;
 }
 
-/** A title of several words takes two lines. That of a scheduled fault breaks after the fault's name. */
-function headsOf({ columns = [] }: Section): Text[][] {
+/** In a wide table, a title of several words takes two lines. That of a scheduled fault breaks after the fault's name. */
+function headsOf({ columns = [], rows = [] }: Section): Text[][] {
+  const whole = columns.map(titleOf);
+  const widths = whole.map((title, i) => GAP.length + widest([title, ...rows.map((row) => plain(row[i]))]));
+  if (sumOf(widths) <= WIDTH) return whole.some(Boolean) ? [whole] : [];
   const titles = columns
     .map(titleOf)
     .map((title) => title.split(/ at \d/.test(title) ? / ((?:of |at |\().*)/ : / (.*)/));
@@ -58,7 +61,7 @@ function partLines(table: Section): Text[] {
       ? Math.max(NARROWEST, widest([...heads, ...body].flatMap((row) => wordsOf(row[i]))))
       : Infinity,
   );
-  const room = HALF_SCREEN.columns - GAP.length * columns.filter((_, i) => isShown(i)).length;
+  const room = WIDTH - GAP.length * columns.filter((_, i) => isShown(i)).length;
   const fitting = narrowed(widths, least, room);
   const line = (row: readonly Text[]): Text =>
     columns.map((column, i) => {

@@ -287,8 +287,8 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
     const { executor, spent, cutoff, begun } = engine;
     const { project, store, queue } = this.#session;
     const done = [...this.#trials.values()];
-    const { suite, commit, path: campaign } = this.#directory;
-    this.#session.notify({ kind: "cells", name: suite.name, commit, ids: this.#cells.map(({ id }) => id) });
+    const { path: campaign } = this.#directory;
+    this.#session.notify({ kind: "cells", ids: this.#cells.map(({ id }) => id) });
     this.#progress.start();
     const isElsewhere = queue !== undefined || this.#clusters > 1;
     /** Otherwise a real run is made in this thread, since it mostly waits. */

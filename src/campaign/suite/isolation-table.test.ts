@@ -45,7 +45,7 @@ describe("the table of isolation levels", () => {
   const whole = summaryOfSuite(summary, "");
 
   it("shows as prevented only what was exercised and never occurred", () => {
-    const lines = terminalLines(whole, { rest: "--verbose" }).map((line) => plain(line).trimEnd());
+    const lines = terminalLines(whole, {}).map((line) => plain(line).trimEnd());
     expect(lines.slice(lines.indexOf("Anomalies by isolation level") + 1).slice(0, 5)).toEqual([
       "  Level             dirty  dirty  non-repeatable  phantom  lost    read  write  predicate",
       "                    write  read   read                     update  skew  skew   write skew",

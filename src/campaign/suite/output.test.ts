@@ -283,12 +283,11 @@ it("prints a green night in a few lines, with the sum of its tests' runs", () =>
   const uncompared = [{ cell: first.id, figure: "latency", why: "no earlier night" }];
   const trend = { nights: 1, compared: [], uncompared, unchecked: [], slowdowns: [] };
   const printed = (isVerbose: boolean): string[] =>
-    terminalLines(summaryOfSuite({ ...outcome, cells, trend }, ""), { isVerbose, rest: "" }).map(plain);
+    terminalLines(summaryOfSuite({ ...outcome, cells, trend }, ""), { isVerbose }).map(plain);
   expect(printed(false)).toEqual([
-    "VALID  all 2 tests passed",
-    "  1,196 runs, 3,000 operations and 24 faults",
-    '  commit 0aaaaaa "Make change 0"',
+    expect.stringMatching(/^VALID {2}All 2 tests of \S+ passed at commit 0aaaaaa$/),
   ]);
+  expect(printed(true)).toContain("1,196 runs, 3,000 operations and 24 faults");
   expect(printed(true).join()).toContain("Not compared: median latency in 1 test");
 });
 

@@ -11,6 +11,7 @@ import { type Commit, shortHash } from "../../store/commit.ts";
 import { withFormats } from "../../store/formats.ts";
 import { MIGRATIONS } from "../../store/migrations/table.ts";
 import type { Listing } from "../output/files.ts";
+import { fieldsOf } from "../output/layout.ts";
 import {
   errorSection,
   exitCodeOf,
@@ -28,7 +29,13 @@ import { type Declaration, type Unchecked, uncheckedIn } from "./declarations.ts
 import { amountOf, countsInWords, countsOf } from "./figures.ts";
 import { isolationSection } from "./isolation-table.ts";
 import type { Slowdown } from "./limits/trend.ts";
-import { slowdownInWords, slowdownSection, slowdownTally, trendFacts } from "./limits/trend-words.ts";
+import {
+  slowdownInWords,
+  slowdownSection,
+  slowdownTally,
+  trendFacts,
+  trendFields,
+} from "./limits/trend-words.ts";
 import { nameOfTest } from "./scope.ts";
 import { type CellSummary, findingsIn, SuiteSummary, type Unreadable } from "./summary.ts";
 
@@ -86,8 +93,15 @@ export function summaryOfSuite(
       ...(unsaved ? [savingFact(unsaved)] : []),
       ...(isUnfinished(suite) ? [["resume: ", span("code", resume)]] : []),
     ],
-    // The command that saves the bugs must not displace the caveat that a scenario has failed only in a variation.
-    vitalFacts: unsaved && cells.some(({ variation }) => variation) ? 2 : 1,
+    brief: {
+      headline: briefHeadlineOf(suite),
+      fields: [
+        ...(isSpeedShown ? trendFields(trend) : []),
+        ...fieldsOf("Warning", caveatsOfNight(suite)),
+        ["Keep", unsaved && (unsaved.purpose ? savingFact(unsaved) : span("code", unsaved.command))],
+        ["Resume", isUnfinished(suite) ? span("code", resume) : undefined],
+      ],
+    },
     findings,
     sections: [
       unreadableSection(unreadable),
@@ -294,6 +308,17 @@ function headlineOf(suite: SuiteSummary): string {
   if (tally !== "" || parts.length > 0) return all.filter((part) => part !== "").join("; ");
   if (done === 0) return "nothing was run";
   return slower === "" ? passesInWords(cells) : `no violation, but ${slower}`;
+}
+
+/** A log may hold many suites, so the terminal also names the suite and its commit. */
+function briefHeadlineOf(suite: SuiteSummary): string {
+  const { name, cells, commit } = suite;
+  const at = commit ? ` at commit ${shortHash(commit.hash)}${commit.isDirty ? " with changes" : ""}` : "";
+  const [headline, failed] = [headlineOf(suite), cells.filter(({ state }) => state === "invalid").length];
+  if (failed > 0 && findingsIn(suite).some(({ fails }) => fails))
+    return `${failed} of ${counted(cells.length, "test")} of ${name} failed${at}, with ${headline}`;
+  const [, tests, rest] = /^((?:all )?\d+ tests?) passed(.*)/.exec(headline) ?? [];
+  return tests ? `${tests} of ${name} passed${at}${rest}` : `${headline} (${name}${at})`;
 }
 
 function passesInWords(cells: readonly CellSummary[]): string {

@@ -1,6 +1,7 @@
 /** The progress of a suite, cell by cell: which cells run, which have finished, and how long the rest may take. */
 
 import { meanOf, sumOf } from "../../../core/statistics.ts";
+import { nameOf } from "../../../reports/explain/name.ts";
 import type { Acceptance } from "../../findings/accepted.ts";
 import { isNamed, signatureOf, type Violation } from "../../findings/violation.ts";
 import type { CellsProgress } from "../progress.ts";
@@ -184,8 +185,8 @@ export class SuiteProgress {
     );
   }
 
-  /** The headline of the violation that fails the cell, or a checker's summary if no stored run shows that violation. */
-  #headlineOf(track: Track, trial: Trial): string {
+  /** The name of the violation that fails the cell. Only the review has its headline, which is that of a shrunk run. */
+  #nameOf(track: Track, trial: Trial): string {
     const failure = failuresIn(trial).find((each) => !this.#isExpected(track, signatureOf(each)));
     if (failure === undefined) return trial.summary;
     const run = failure.run ?? trial.run;
@@ -193,7 +194,8 @@ export class SuiteProgress {
     const all = seen.flatMap(({ violations }) => violations);
     // What a client saw after a broken invariant is not among them, but the invariant's headline describes it.
     const failing = all.filter((each) => !this.#isExpected(track, signatureOf(each.failure)));
-    return (run && failing.length > 0 && this.#readHeadline(run, failing)) || failure.summary;
+    const headline = run && failing.length > 0 ? this.#readHeadline(run, failing) : undefined;
+    return `${nameOf({ signature: signatureOf(failure), headline })}, with seed ${trial.seed}`;
   }
 
   #report(track: Track): void {
@@ -205,7 +207,7 @@ export class SuiteProgress {
     const failing = failed.find(({ run }) => run !== undefined) ?? failed[0];
     const isInDoubt = failing === undefined && summary.state === "invalid";
     const state = failing ? "invalid" : isInDoubt ? "review" : summary.state;
-    const text = failing ? this.#headlineOf(track, failing) : textOf(state, summary, trials);
+    const text = failing ? this.#nameOf(track, failing) : textOf(state, summary, trials);
     track.reported = state;
     this.#notify({ kind: "cell", id: cell.id, state, text });
   }

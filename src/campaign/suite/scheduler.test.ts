@@ -316,6 +316,6 @@ it.each([
   const night = summarize({ name: "night" }, cells, bench.trials, "2030-01-01T00:00:00Z");
   expect(night.state).toBe(state);
   const summary = summaryOfSuite(night, "");
-  for (const text of [renderJUnit(summary), plainText(terminalLines(summary, { rest: "-v" }))])
+  for (const text of [renderJUnit(summary), plainText(terminalLines(summary, {}))])
     expect(/ran once more, and the second run (.*?)\./.exec(text)?.[1]).toBe(second);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { caveatsOf } from "../../../reports/scope/decisive.ts";
-import { scopeText } from "../output/scope.ts";
+import { scopeFields } from "../output/scope.ts";
 import { plain } from "../output/table.ts";
 import { scopeOfCell, scopeOfSuite } from "./scope.ts";
 
@@ -27,8 +27,8 @@ it("names the test of an omission, and does not call a situation a checker", () 
   };
   const trials = new Map([["a", [{ cell: "a", status: "valid", scope }]]]);
   const cells = ["a", "b"].map((id) => ({ id, planned: 1, unknown: 0, broken: 0 }));
-  const lines = scopeText(scopeOfSuite(cells, trials, false), { isVerbose: false, rest: "the page" });
-  expect(lines.map(plain)).toEqual([
+  const lines = scopeFields(scopeOfSuite(cells, trials, false), { isVerbose: false });
+  expect(lines.flatMap(([label, text]) => (text ? `${label}: ${plain(text)}` : []))).toEqual([
     'Not checked: "the expiry of leases" in the test "a" (no lease has expired).',
     'Not tested: the fault "kill" in the test "a" (it never took effect).',
   ]);

@@ -1,7 +1,6 @@
 /** What only a suite is told about how to run, and the events that only a suite has. */
 
 import { quote } from "shlex";
-import type { Commit } from "../../store/commit.ts";
 import type { Session } from "../session.ts";
 import type { CellState } from "./summary.ts";
 
@@ -30,8 +29,6 @@ export type SuiteEvent = CellsEvent | CellEvent;
 /** A suite begins with the cells of these `ids`. */
 export interface CellsEvent {
   readonly kind: "cells";
-  readonly name: string;
-  readonly commit: Commit | undefined;
   readonly ids: readonly string[];
 }
 

@@ -1,5 +1,5 @@
 /** The summary of a sweep. */
-import { counted } from "../../../reports/html/format.ts";
+import { amount, counted } from "../../../reports/html/format.ts";
 import { countTile, shareTile } from "../../../reports/html/frame.ts";
 import { faultsTile, runsTile } from "../../../reports/summary/tiles.ts";
 import { figureOf } from "../../findings/figure.ts";
@@ -7,8 +7,8 @@ import { tallyOf } from "../../findings/words.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
-import { numeric, type Summary, type Text } from "../output/summary.ts";
-import { figureLines } from "../output/terminal.ts";
+import type { Field } from "../output/layout.ts";
+import { numeric, type Summary } from "../output/summary.ts";
 import { INTERRUPTED } from "../scope.ts";
 import type { SweepSummary } from "./conclusion.ts";
 
@@ -37,6 +37,7 @@ export function summaryOfSweep(outcome: SweepSummary): Summary {
       shareTile(points - outcome.unreached.length, points, "coverage points reached"),
     ],
     facts: factsOfSweep(outcome),
+    brief: { fields: fieldsOfSweep(outcome) },
     sections: [
       {
         title: "Failing seeds, by their first anomaly",
@@ -55,26 +56,36 @@ export function summaryOfSweep(outcome: SweepSummary): Summary {
   };
 }
 
-/** Its figures, for a terminal. They are known before a failure is run again. */
-export function figuresOfSweep(summary: SweepSummary): Text[] {
-  const { seeds, operations, succeeded, seconds, unreached } = summary;
+function fieldsOfSweep(summary: SweepSummary): Field[] {
+  const { seeds, operations, succeeded, unreached, run, tracked } = summary;
   const { vacuousRuns, points, pairs } = summary.coverage;
-  return figureLines({
-    Runs: seeds.valid + seeds.invalid + seeds.unknown,
-    Failed: seeds.invalid || undefined,
-    "Without a verdict": seeds.unknown || undefined,
-    "With an ineffective fault": vacuousRuns || undefined,
-    Operations: operations,
-    Succeeded: succeeded,
-    [isDeterministic(summary) ? "Virtual time" : "Time"]: `${Math.round(seconds)} s`,
-    "Coverage points": points > 0 ? `${points - unreached.length} of ${points}` : undefined,
-    "Pairs of faults":
-      pairs && `${pairs.pairs - pairs.unknown.length - pairs.apart.length} of ${pairs.pairs}`,
-  });
+  const counts = {
+    failed: seeds.invalid,
+    "had no verdict": seeds.unknown,
+    "had an ineffective fault": vacuousRuns,
+  };
+  const others = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? `${count} ${what}` : []));
+  const reached = [
+    points > 0 && seeds.invalid === 0 ? `${points - unreached.length} of ${points} coverage points` : [],
+    pairs
+      ? `${pairs.pairs - pairs.unknown.length - pairs.apart.length} of ${pairs.pairs} pairs of faults`
+      : [],
+  ].flat();
+  const isExplained = tracked.some(({ fails }) => fails);
+  return [
+    [
+      "Runs",
+      `${amount(seeds.valid + seeds.invalid + seeds.unknown)}${others.length > 0 ? ` (${others.join(", ")})` : ""}, with ${amount(operations)} operations, of which ${amount(succeeded)} succeeded`,
+    ],
+    ["Reached", reached.join(", ")],
+    ["Failure", !isExplained && run?.result.validity === "invalid" ? run.result.summary : undefined],
+    ["Report", isExplained ? undefined : run?.report],
+    [isDeterministic(summary) ? "Repeat" : "Rerun", run?.repeat],
+  ];
 }
 
 /** All of its figures. */
-export function factsOfSweep(summary: SweepSummary): string[] {
+function factsOfSweep(summary: SweepSummary): string[] {
   const { seeds, operations, succeeded, seconds, cpuSeconds, unreached } = summary;
   const { vacuousRuns, points, sometimes, pairs } = summary.coverage;
   return [
@@ -89,7 +100,7 @@ export function factsOfSweep(summary: SweepSummary): string[] {
   ].filter((line) => line !== false);
 }
 
-export function failingSeeds({ findings }: SweepSummary): string[] {
+function failingSeeds({ findings }: SweepSummary): string[] {
   return [
     ...(findings.length > 0 ? ["failing seeds, by their first anomaly:"] : []),
     ...findings.map(

@@ -24,7 +24,7 @@ function concluded(fields, latencies, more = {}) {
 }
 
 const printed = (...given: Parameters<typeof concluded>): string =>
-  plain(terminalLines(summaryOfTuning(concluded(...given)), { isVerbose: true, isRemote: false, rest: "" }));
+  plain(terminalLines(summaryOfTuning(concluded(...given)), { isVerbose: true, isRemote: false }));
 const limits = { latency: "100ms" };
 const goal = "latency";
 
@@ -122,9 +122,7 @@ it("says how long a confirmation takes, and starts none that its budget cannot h
 });
 
 const briefly = (conclusion): string =>
-  terminalLines(summaryOfTuning(conclusion), { isVerbose: false, isRemote: false, rest: "" })
-    .map(plain)
-    .join("\n");
+  terminalLines(summaryOfTuning(conclusion), { isVerbose: false, isRemote: false }).map(plain).join("\n");
 
 describe("a study without a goal or limits", () => {
   const raced = async (factor: number, noise: number, fields = {}) =>
@@ -175,7 +173,7 @@ it("recommends twins, prints the ratio of the table's figures, and does not prai
     })),
   );
   expect(briefly(conclusion)).toMatch(
-    /Use c1 or c2.*c0 +worse: 29.7× the mean outage +30 s.*c1 +best +1.01 s.*c2 +best/s,
+    /Use c1 or c2.*c0 +worse: 29.7× the best +30 s.*c1 +best +1.01 s.*c2 +best/s,
   );
   expect(briefly(conclusion) + conclusion.answer).not.toMatch(/Undecided|is better/);
 });

@@ -38,7 +38,7 @@ it("answers first, names what is worse, and takes no setting for markup", async 
   const [header = "", rest = ""] = page.split("</header>");
   expect(header).toMatch(/Which one\?.*<h1>Use quick: the mean outage is <span>1.35 s<\/span>, against/s);
   expect(header).toMatch(/--set raftkv.electionTicks=5 --set \S+client=\S+n1 n2/s);
-  expect(rest).toMatch(/worse: 3.96× the mean outage.*confidence interval.*>mean outage \(s\)<\/text>/s);
+  expect(rest).toMatch(/worse: 3.96× the best.*confidence interval.*>mean outage \(s\)<\/text>/s);
   expect(page).not.toContain("<script>alert");
 });
 
@@ -73,7 +73,7 @@ it("names the report of a violation, and the command that repeats it, in every o
   ]);
   const summary = await pageOfTuning(conclusion, builtins);
   const page = renderPage(summary, (path) => `../${path}`);
-  const terminal = plain(terminalLines(summary, { isVerbose: false, isRemote: false, rest: "" }));
+  const terminal = plain(terminalLines(summary, { isVerbose: false, isRemote: false }));
   for (const output of [
     page,
     terminal,
@@ -90,7 +90,7 @@ it("names the overrides in every output, and in the flags that apply the choice"
   const measured = [{ network: "lan", setting: "a", plan: {}, readings: readings(1) }];
   const conclusion = conclude(parseStudy(given, "s"), measured, false, { "raftkv.electionTicks": 50 });
   const summary = await pageOfTuning(conclusion, builtins);
-  const terminal = plain(terminalLines(summary, { isVerbose: false, isRemote: false, rest: "" }));
+  const terminal = plain(terminalLines(summary, { isVerbose: false, isRemote: false }));
   const others = [renderPage(summary, String), renderMarkdown(summary), renderJUnit(summary)];
   for (const output of [terminal, ...others, JSON.stringify(conclusion)])
     expect(output.replaceAll("\\", "")).toContain("Every run had --set raftkv.electionTicks=50.");

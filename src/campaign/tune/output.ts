@@ -3,7 +3,7 @@ import { shortened } from "../../../reports/html/html.ts";
 import { sectionOfTable, toApply } from "../../../reports/study/table.ts";
 import type { Listing } from "../output/files.ts";
 import { verdictTest } from "../output/junit.ts";
-import { type Summary, span, type TestCase } from "../output/summary.ts";
+import { type Section, type Summary, span, type TestCase } from "../output/summary.ts";
 import { MORE_TIME } from "../scope.ts";
 import { asksForLimits } from "./answer/conditions.ts";
 import { Conclusion } from "./conclusion.ts";
@@ -61,7 +61,7 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
   const exitCode = hasFailed ? 1 : isAnswered && isWhole && vacuous === undefined ? 0 : 2;
   const isLimitOpen = asksForLimits(study) && rated.some(({ keepsLimits }) => keepsLimits === undefined);
   const verdict = exitCode === 0 && !rated.some(isOpen) && !isLimitOpen ? "valid" : "unknown";
-  const { headline, command, origin, notes, caveats, footnotes, tables } = overviewOf(conclusion);
+  const { headline, command, origin, notes, caveats, footnotes, tables, brief } = overviewOf(conclusion);
   return {
     title: `study ${study.name}`,
     subject: study.name,
@@ -77,7 +77,16 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
       ...caveats,
       ...footnotes,
     ],
-    sections: [...tables.map(sectionOfTable), ...detailsOf(conclusion)],
+    brief: { fields: brief.fields, namesGuarantees: false },
+    sections: [
+      ...tables.map(
+        (table): Section => ({
+          ...sectionOfTable(table),
+          ...(!brief.tables.includes(table) && { from: "markdown", isProminent: true }),
+        }),
+      ),
+      ...detailsOf(conclusion),
+    ],
     // A caveat has said that the time ran out.
     scope: outOfTime
       ? { ...scope, notTried: scope.notTried.filter(({ remedy }) => remedy !== MORE_TIME) }
@@ -99,7 +108,7 @@ export function openingOf({ settings, networks, seeds, addsSeeds }: Study, budge
   const where = networks.length > 1 ? ` in each of ${networks.length} networks` : "";
   const time = budget % 60 === 0 ? counted(budget / 60, "minute") : counted(budget, "second");
   if (addsSeeds)
-    return `Comparing ${counted(length, "configuration")}${where}. The study adds runs until it has an answer, for at most ${time} (--budget).`;
+    return `Comparing ${counted(length, "configuration")}${where} until the answer is clear, for at most ${time} (--budget).`;
   return `${what}${where} (${length * networks.length * seeds} in all). The study stops early if it takes more than ${time} (--budget).`;
 }
 

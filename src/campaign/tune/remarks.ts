@@ -139,7 +139,8 @@ export function remarksOn(study: Study, rated: readonly Rated[]): string[] {
 
 /** The remarks that only say how a figure was counted. Any other remark warns that a figure may mislead. */
 export function explanationsOf(study: Study, rated: readonly Rated[]): (string | false)[] {
-  return [...onThroughput(study, rated).explanations, onUnserved(rated), ...onLatency(rated).explanations];
+  const counting = [onMovingOn(study.metrics, rated), onUnserved(rated)];
+  return [...onThroughput(study, rated).explanations, ...counting, ...onLatency(rated).explanations];
 }
 
 type Remarks = Record<"explanations" | "warnings", (string | false)[]>;

@@ -212,7 +212,7 @@ describe("a page", () => {
 
   it("that no store keeps is opened too", async () => {
     const { opened, stdout } = await observe("compare store/latest store/latest --open");
-    const [, file = ""] = /^page: (.*)/m.exec(stdout) ?? [];
+    const [, file = ""] = /^ {2}Report +(.*)/m.exec(stdout) ?? [];
     expect(opened === readFileSync(file, "utf8")).toBe(true);
     rmSync(join(file, ".."), { recursive: true });
   });

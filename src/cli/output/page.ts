@@ -3,10 +3,11 @@ import { spawn } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { env, platform, stdout } from "node:process";
+import { env, platform } from "node:process";
 import { type Command, Option } from "commander";
 import { split } from "shlex";
 import { isFile } from "../../../cluster/files.ts";
+import { fieldLines } from "../../campaign/output/layout.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { renderHeldReports } from "../../run/held-reports.ts";
 import { runReport } from "../../run/run-report.ts";
@@ -18,6 +19,7 @@ import { deferSignals } from "../interrupt.ts";
 import { warnIfGiven } from "../options/options.ts";
 import { project } from "../project.ts";
 import { removingEarlier } from "./earlier-output.ts";
+import { printLines } from "./lines.ts";
 import { printable, warn } from "./terminal.ts";
 
 interface PageFlags {
@@ -95,7 +97,7 @@ export async function printReport({ directory, report, repeat }: StoredRun): Pro
 function writePage(file: string, page: string): void {
   writeOutput(file, page);
   written = file;
-  stdout.write(`page: ${printable(file)}\n`);
+  printLines(fieldLines([["Saved as", file]]));
 }
 
 /** Starts `$BROWSER`, or else the desktop's opener, with an absolute path or a URL. A failure is only a warning. */

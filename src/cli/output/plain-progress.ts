@@ -1,5 +1,8 @@
 /** Progress for a log: one line when the work has turned to something else, and otherwise one a minute. */
 
+import { wordsWithin } from "../../../reports/html/remedy.ts";
+import { WIDTH } from "../../campaign/output/layout.ts";
+
 const INTERVAL_MS = 60_000;
 /** Work that ends sooner is not worth a line. */
 const SETTLED_MS = 10_000;
@@ -30,6 +33,8 @@ export class PlainProgress {
     const minutes = Math.floor((now - this.#work.since) / 60_000);
     const age = line === this.#printed.line && minutes > 0 ? ` (for ${minutes} min)` : "";
     this.#printed = { topic: this.#work.topic, line, at: now };
-    return `progress: ${line}${age}\n`;
+    const text = `progress: ${line}`;
+    const room = WIDTH - age.length;
+    return `${text.length > room ? `${wordsWithin(text, room - 1)}…` : text}${age}\n`;
   }
 }

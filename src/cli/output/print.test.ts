@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { failedLine, reasonOf } from "./print.ts";
+import { reasonOf, violatedIn } from "./print.ts";
 
 it("does not present the last log line as the cause of a segmentation fault", () => {
   expect(reasonOf({ signal: "SIGSEGV", reason: "ended (SIGSEGV): elected" })).toBe(
@@ -16,13 +16,13 @@ it.each([
 });
 
 it.each([
-  ["valid", "violated: no errors without a fault"],
-  ["invalid", "violated: liveness"],
+  ["valid", "no errors without a fault"],
+  ["invalid", "liveness"],
 ])("names liveness as violated only if its checker has not passed: %s", (validity, line) => {
   const anomalies = [{ guarantee: "liveness: no errors without a fault" }];
   const verdicts = [
     { checker: "liveness", validity, anomalies: [] },
     { checker: "errors", validity: "invalid", anomalies },
   ];
-  expect(failedLine(verdicts)).toEqual([line]);
+  expect(violatedIn(verdicts)).toBe(line);
 });

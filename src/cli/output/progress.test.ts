@@ -4,7 +4,8 @@ import { resolve } from "../../run/resolve.ts";
 import { rowsOf } from "./live/rows.ts";
 import { PlainProgress } from "./plain-progress.ts";
 import { campaignLine, runTime } from "./progress.ts";
-import { SuiteLines } from "./suite-progress.ts";
+import { SuiteLines, suiteLine } from "./suite-progress.ts";
+import { painted } from "./terminal.ts";
 
 const plan = resolve({ duration: 60 }, builtins);
 
@@ -28,7 +29,7 @@ it.each([
 
 it("shows a real cluster in the row of its cell, and the time that is left", () => {
   const lines = new SuiteLines();
-  lines.heading({ name: "night", ids: ["hunt", "containers", "leaders"] });
+  lines.begin({ ids: ["hunt", "containers", "leaders"] });
   const running = [
     { id: "hunt", isReal: false, trial: 7 },
     { id: "containers", isReal: true, trial: 1, planned: 2 },
@@ -37,14 +38,18 @@ it("shows a real cluster in the row of its cell, and the time that is left", () 
     [
       "  ...   containers  run 1 of 2, load",
       "  ...   hunt        run 7",
-      "  1 of 3 tests is done after 1 min 5 s, and about 2 minutes are left before the review",
+      "  [1/3] 1 min 5 s; about 2 min to the review",
     ],
+  );
+  const first = [{ id: "leaders", isReal: true, trial: 1, planned: 1 }];
+  expect(suiteLine({ seconds: 10 }, { total: 3, done: 0, running: first }, () => "starting 3 nodes")).toBe(
+    "[0/3] leaders: starting 3 nodes",
   );
 });
 
 it("keeps the text of a cell from controlling the terminal", () => {
   const line = new SuiteLines().finished({ id: "a\u0007", state: "invalid", text: "lost \u001b[2J\nmore" });
-  expect(line).toMatch(/ a\\u0007 {2}lost \\u001b\[2J$/);
+  expect(painted(line)).toMatch(/ a\\u0007 {2}lost \\u001b\[2J$/);
 });
 
 it.each([1, 5, 30, 80])("fits the live area into %i columns, and keeps its last row", (columns) => {

@@ -23,12 +23,18 @@ export function warnOfPlainWords(): void {
     );
 }
 
+/** For text that may have colours. Call it before a line is broken or cut, which may split a secret. */
+export function maskedLine(text: string): string {
+  const mask = masker();
+  return mask ? text.replace(BETWEEN_COLOURS, (piece, colour) => colour ?? mask.text(piece)) : text;
+}
+
 export function maskSecretsIn(stream: NodeJS.WriteStream): void {
   const { write } = stream;
   stream.write = (chunk: string | Uint8Array, ...rest: readonly unknown[]): boolean => {
-    const mask = isMasking && (typeof chunk === "string" || isUtf8(chunk)) ? masker() : undefined;
-    const text = mask && (typeof chunk === "string" ? chunk : Buffer.from(chunk).toString());
-    const masked = text?.replace(BETWEEN_COLOURS, (piece, colour) => colour ?? mask?.text(piece));
+    const isText = isMasking && masker() !== undefined && (typeof chunk === "string" || isUtf8(chunk));
+    const text = isText ? (typeof chunk === "string" ? chunk : Buffer.from(chunk).toString()) : undefined;
+    const masked = text && maskedLine(text);
     return Reflect.apply(write, stream, [masked === text ? chunk : masked, ...rest]);
   };
 }

@@ -1,11 +1,10 @@
 /** The lines for the violations that a campaign sees while its trials run. */
 
-import { styleText } from "node:util";
+import { span, type Text } from "../../campaign/output/summary.ts";
 import type { CampaignEvent } from "../../campaign/session.ts";
 import { namesOf } from "../../findings/figure.ts";
 import { project } from "../project.ts";
 import { isVerbose } from "./output.ts";
-import { printable } from "./terminal.ts";
 
 type Sighting = Extract<CampaignEvent, { kind: "sighted" }>;
 
@@ -13,16 +12,17 @@ type Sighting = Extract<CampaignEvent, { kind: "sighted" }>;
 const PATIENCE_MS = 15_000;
 
 export class SightingLines {
-  readonly #write: (line: string) => void;
+  readonly #write: (line: Text) => void;
   /** The signatures of the suspicions that were printed. */
   readonly #suspected = new Set<string>();
   #timers: NodeJS.Timeout[] = [];
 
-  constructor(write: (line: string) => void) {
+  constructor(write: (line: Text) => void) {
     this.#write = write;
   }
 
-  show(sighting: Sighting): void {
+  /** If a failure `isAnnounced` already, as by the line of a test, a campaign that has just begun needs no second line. */
+  show(sighting: Sighting, isAnnounced = false): void {
     const { signatures, state } = sighting;
     const print = (): void => this.#write(lineOf(sighting));
     if (state === "unconfirmed") {
@@ -36,7 +36,9 @@ export class SightingLines {
     }
     // A violation may be confirmed under another signature than it was suspected under.
     this.cancel();
-    if (state === "confirmed" || signatures.some((each) => this.#suspected.has(each))) print();
+    const isNews =
+      state === "confirmed" && (!isAnnounced || isVerbose() || 1_000 * sighting.seconds > PATIENCE_MS);
+    if (isNews || signatures.some((each) => this.#suspected.has(each))) print();
   }
 
   /** Drops the suspicions that have not been printed yet. */
@@ -46,12 +48,12 @@ export class SightingLines {
   }
 }
 
-function lineOf({ signatures, state, report, seconds }: Sighting): string {
+function lineOf({ signatures, state, report, seconds }: Sighting): Text {
   const after = `after ${Math.round(seconds)} s`;
-  const keys = isVerbose() ? printable(` (${signatures.join("; ")})`) : "";
-  if (state === "dismissed") return `dismissed ${after}: the suspected violation${keys} was none\n`;
+  const keys = isVerbose() ? ` (${signatures.join("; ")})` : "";
+  if (state === "dismissed") return `dismissed ${after}: the suspected violation${keys} was none`;
   // Only a stored run shows what the bug is called, and a guess from its signature would be a second name.
-  if (report === undefined) return `suspected ${after}: a violation${keys}, which Faultline is checking\n`;
-  const names = printable(namesOf(signatures, report, project()).join("; "));
-  return `found ${after}: ${styleText("red", names + keys)}  ${printable(report)}\n`;
+  if (report === undefined) return `suspected ${after}: a violation${keys}, which Faultline is checking`;
+  const names = namesOf(signatures, report, project()).join("; ");
+  return [`found ${after}: `, span("invalid", names + keys), `  ${report}`];
 }

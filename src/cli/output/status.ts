@@ -11,6 +11,7 @@ import { TaskTracker } from "../../tasks/tracker.ts";
 import { beforeEachCommand } from "../command-state.ts";
 import { isLiveTerminal, LiveArea } from "./live/area.ts";
 import { PlainProgress } from "./plain-progress.ts";
+import { maskedLine } from "./secrets.ts";
 import { printable } from "./terminal.ts";
 
 const REFRESH_MS = 200;
@@ -121,7 +122,7 @@ function printIfDue(now: number): void {
         now,
         currentLines()
           .slice(0, 2)
-          .map((line) => line.trim())
+          .map((line) => maskedLine(line.trim()))
           .join("; "),
       ),
     );

@@ -57,7 +57,7 @@ export class RealFindings {
           whyNoRealRun: () => queue && "real clusters run only on the workers of the queue",
           progress: (best, cpuSeconds, budget) =>
             session.notify({ kind: "shrinking", best, cpuSeconds, budget }),
-          onShrunk: (run) => session.notify({ kind: "shrunk", run, isReviewed: true }),
+          onShrunk: (run) => session.notify({ kind: "shrunk", run }),
         },
       );
     });

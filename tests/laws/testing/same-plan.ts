@@ -183,7 +183,7 @@ async function expectOfSweep(part: Part, options: CampaignOptions): Promise<void
 /** Each omission of a run is in the campaign's data, terminal and page, unless another run of that plan has covered it. */
 function expectOmissions(parts: readonly Part[], summary: Summary, page?: string): void {
   const letters = (text: string): string => text.toLowerCase().replace(/&#?\w+;|[^a-z\d]/g, "");
-  const lines = terminalLines(summary, { isVerbose: true, isRemote: false, rest: "" });
+  const lines = terminalLines(summary, { isVerbose: true, isRemote: false });
   const terminal = lines.flatMap((line) => spansOf(line).map(({ text }) => text)).join("");
   const outputs = [terminal, ...(page === undefined ? [] : [readFileSync(page, "utf8")])].map(letters);
   for (const { runs } of parts) {

@@ -6,6 +6,7 @@ import { missedInWords } from "../../../decide/rare.ts";
 import { WATCHED, watchedMetric } from "../../../metrics/table.ts";
 import { measureOf } from "../../../metrics/words.ts";
 import { commitName } from "../../../store/commit.ts";
+import { type Field, fieldsOf } from "../../output/layout.ts";
 import { numeric, type Section, span, type Text } from "../../output/summary.ts";
 import type { CellFigure, NightName, Slowdown, Trend } from "./trend.ts";
 
@@ -37,11 +38,18 @@ export function isExcessive(slowdowns: readonly Slowdown[]): boolean {
 
 /** A line for each pair of commits between which something became worse, and what the limits refer to. */
 export function trendFacts(trend: Trend): Text[] {
+  return trendFields(trend).map(([, text]) => text);
+}
+
+export function trendFields(trend: Trend): Field[] {
+  const missed = trend.fewestSeeds && !isExcessive(trend.slowdowns) ? [missedInWords(trend.fewestSeeds)] : [];
   return [
-    ...causesIn(trend.slowdowns).map(causeInWords),
-    ...renewalsIn(trend).map((renewal) => ["to accept the slowdown, ", withCode(renewal)]),
-    ...referencesInWords(trend),
-    ...(trend.fewestSeeds && !isExcessive(trend.slowdowns) ? [missedInWords(trend.fewestSeeds)] : []),
+    ...fieldsOf("Speed", causesIn(trend.slowdowns).map(causeInWords)),
+    ...fieldsOf(
+      "Next",
+      renewalsIn(trend).map((renewal) => ["to accept the slowdown, ", withCode(renewal)]),
+    ),
+    ...fieldsOf("Limits", [...referencesInWords(trend), ...missed]),
   ];
 }
 
@@ -84,12 +92,13 @@ export function increasesInWords(all: readonly Slowdown[]): string {
 }
 
 export function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
+  const limits = [...new Set(all.map(({ exceeds }) => `+${exceeds}%`))];
   return [
     span(isExcessive(all) ? "invalid" : "unknown", "slower"),
     " ",
     rangeInWords(all[0].between),
     `: ${increasesInWords(all)}`,
-    isExcessive(all) ? ". That exceeds the suite's maxSlowdown" : undefined,
+    isExcessive(all) ? `. That exceeds the suite's maxSlowdown of ${listed(limits)}` : undefined,
   ];
 }
 

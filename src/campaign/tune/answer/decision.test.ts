@@ -27,7 +27,7 @@ function concluded(fields, values, more = (_plan, _seed) => ({})) {
 }
 
 const lines = (conclusion): string[] =>
-  terminalLines(summaryOfTuning(conclusion), { isVerbose: false, isRemote: false, rest: "" }).map(plain);
+  terminalLines(summaryOfTuning(conclusion), { isVerbose: false, isRemote: false }).map(plain);
 const printed = (...given: Parameters<typeof concluded>): string => lines(concluded(...given)).join("\n");
 
 const [goal, limits] = ["outage", { outage: 2 }];

@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
 import { metrics } from "../../../metrics/table.ts";
-import { scopeText } from "../../output/scope.ts";
+import { scopeFields } from "../../output/scope.ts";
 import { plain } from "../../output/table.ts";
 import { measuringGaps } from "./measuring-gaps.ts";
 
 it("says in whole sentences what each metric without data needs", () => {
   const lines = metrics.flatMap(({ name }) => {
     const notCompared = measuringGaps({ metrics: [name] } as never, [{ figures: {} }] as never);
-    return scopeText({ notCompared }, { isVerbose: false, rest: "the page" }).map(plain);
+    return scopeFields({ notCompared }, { isVerbose: false }).flatMap(([, text]) => plain(text) || []);
   });
   expect(lines).toHaveLength(metrics.length);
   expect(lines.filter((line) => line.includes("…"))).toEqual([]);

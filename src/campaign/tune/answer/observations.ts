@@ -20,7 +20,7 @@ export function systemsOf(rated: readonly Rated[]): string {
 }
 
 /** The server's own settings in which this configuration differs from another one. */
-function ownSettings({ server }: Rated, rated: readonly Rated[]): string {
+export function ownSettings({ server }: Rated, rated: readonly Rated[]): string {
   const differs = (setting: string): boolean =>
     rated.some((other) => other.server?.settings.includes(setting) === false);
   return listed(server?.settings.filter(differs) ?? []);

@@ -84,13 +84,16 @@ function cellOf(outages: FaultOutages | undefined): Text {
 }
 
 /** The mean outage is a mean over the faults, so this sentence gives the outage of the worst fault. */
-export function worstOutage(study: Study, own: Rated | undefined): string[] {
+export function worstOutage(study: Study, own: Rated | undefined, isSentence = true): string[] {
   const [worst] = own?.outages?.toSorted((a, b) => b.longest - a.longest) ?? [];
   if (own === undefined || !worst?.longest || !asksForOutages(study)) return [];
   const { fault, entry, longest, isLowerBound } = worst;
   const target = scheduledIn(own, entry)?.target;
   const cause = `${entry === undefined ? "a" : "the"} ${nounOfFault(fault)}${ofTargets(target ? [target] : [])}`;
+  const length = `a median of ${typicalOf(worst)} (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s)`;
   return [
-    `With ${mentionOf(study, own)}, the outage after ${cause} has a median of ${typicalOf(worst)} (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s).`,
+    isSentence
+      ? `With ${mentionOf(study, own)}, the outage after ${cause} has ${length}.`
+      : `${length} after ${cause}`,
   ];
 }

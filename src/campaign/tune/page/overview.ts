@@ -3,11 +3,12 @@ import { groupBy } from "../../../../core/history/group.ts";
 import { capital, counted, listed } from "../../../../reports/html/format.ts";
 import type { Table } from "../../../../reports/study/table.ts";
 import { isDeterministic } from "../../../registry.ts";
+import { type Field, fieldsOf } from "../../output/layout.ts";
 import { span, type Text } from "../../output/summary.ts";
 import { answerFor, vacuousAnswer, warningOf } from "../answer/answer.ts";
 import { variesConditions } from "../answer/conditions.ts";
 import { acrossNetworks } from "../answer/networks.ts";
-import { groupsIn, inServerTerms, missedEvents, systemsOf } from "../answer/observations.ts";
+import { groupsIn, inServerTerms, missedEvents, ownSettings, systemsOf } from "../answer/observations.ts";
 import { shortageOf, UNRATED } from "../answer/out-of-time.ts";
 import { outageTables, worstOutage } from "../answer/outages.ts";
 import type { Answer } from "../answer/phrases.ts";
@@ -18,6 +19,7 @@ import { networkOfPlans, networksOf } from "../networks.ts";
 import { flagsOf, overridesNote } from "../overrides.ts";
 import type { Rated } from "../rated.ts";
 import { explanationsOf, faultsOf, observationsOf, skippedIn } from "../remarks.ts";
+import { hasLost } from "../standing.ts";
 import type { Study } from "../study.ts";
 import { stepToRealNodes } from "../untested.ts";
 import { few } from "../words.ts";
@@ -33,6 +35,8 @@ interface Overview {
   readonly footnotes: readonly string[];
   readonly tables: readonly Table[];
   readonly groups: readonly Group[];
+  /** What a terminal prints of all that: fewer tables, and labelled lines. */
+  readonly brief: { readonly tables: readonly Table[]; readonly fields: readonly Field[] };
 }
 
 export function overviewOf(conclusion: Conclusion): Overview {
@@ -78,6 +82,33 @@ export function overviewOf(conclusion: Conclusion): Overview {
     confirmation?.rated.some(({ setting, standing }) => setting === choice.setting && standing === "bad");
   const confirmed = confirmation ? [short(confirmation.answer)] : [];
   const advised = isRefuted || variesConditions(study) ? undefined : choice;
+  const command = isRefuted ? undefined : flagsFor(choicesOf(whole));
+  const isAnswered = !unanswered && !isRefuted;
+  const translation = isAnswered ? inServerTerms(study, rated, advised, whole.headline) : [];
+  const outage = isAnswered ? worstOutage(study, choice) : [];
+  const notes = [
+    ...[...sentences("notes"), ...skippedIn(conclusion.skipped)].map(short),
+    ...(isConfirmed(conclusion) ? confirmed : []),
+    ...overridesNote(overrides),
+  ];
+  const caveatsWith = (grouped: readonly Rated[]): Text[] => [
+    ...[rated.find(violationIn) ?? [], brokenOnRealNodes]
+      .flat()
+      .flatMap((each) => violationLines(each, study)),
+    ...[...gapsIn(conclusion), ...sentences("caveats")].map(short),
+    ...(vacuous ? [] : groupsIn(study, grouped)),
+    ...(isConfirmed(conclusion) ? [] : confirmed),
+    ...simulatorLines(conclusion),
+  ];
+  const [origin, missed] = [originOf(conclusion), unanswered ? [] : missedEvents(rated)];
+  const onRealNodes = confirmationTables(conclusion);
+  // The flags name the settings, so the server's own words need not.
+  const inUse =
+    advised &&
+    command &&
+    ownSettings(advised, rated).replace(/ \((\S+)\)/g, (all, setting) =>
+      command.includes(setting) ? "" : all,
+    );
   return {
     headline: [
       ...warningOf([...rated, ...brokenOnRealNodes]),
@@ -85,31 +116,23 @@ export function overviewOf(conclusion: Conclusion): Overview {
         ? `${nameOf(study, choice)} is best in the study, but is ruled out on ${confirmation?.place}`
         : `${qualified(whole.headline, conclusion)}${priceOf(study, whole.chosen ?? answers.flatMap(({ chosen = [] }) => chosen))}`,
     ].join(" "),
-    command: isRefuted ? undefined : flagsFor(choicesOf(whole)),
-    origin: originOf(conclusion),
-    notes: [
-      ...(unanswered || isRefuted
-        ? []
-        : [...inServerTerms(study, rated, advised, whole.headline), ...worstOutage(study, choice)]),
-      ...[...sentences("notes"), ...skippedIn(conclusion.skipped)].map(short),
-      ...(isConfirmed(conclusion) ? confirmed : []),
-      ...overridesNote(overrides),
-    ],
-    caveats: [
-      ...[rated.find(violationIn) ?? [], brokenOnRealNodes]
-        .flat()
-        .flatMap((each) => violationLines(each, study)),
-      ...[...gapsIn(conclusion), ...sentences("caveats")].map(short),
-      ...(vacuous ? [] : groupsIn(study, rated)),
-      ...(isConfirmed(conclusion) ? [] : confirmed),
-      ...simulatorLines(conclusion),
-    ],
-    footnotes: [
-      ...observationsOf(rated, NOTABLE_ERRORS).map(short),
-      ...(unanswered ? [] : missedEvents(rated)),
-    ],
-    tables: [...tables, ...outages, ...confirmationTables(conclusion)],
+    command,
+    origin,
+    notes: [...translation, ...outage, ...notes],
+    caveats: caveatsWith(rated),
+    footnotes: [...observationsOf(rated, NOTABLE_ERRORS).map(short), ...missed],
+    tables: [...tables, ...outages, ...onRealNodes],
     groups,
+    brief: {
+      tables: [...tables, ...onRealNodes],
+      fields: [
+        ["Use", command && [inUse ? `${inUse}; in tests, add ` : "", span("code", command)]],
+        ...fieldsOf("Outage", isAnswered ? worstOutage(study, choice, false) : []),
+        ...fieldsOf("Note", [...(inUse ? [] : translation), ...notes]),
+        ...fieldsOf("Warning", caveatsWith(rated.filter((each) => !hasLost(each)))),
+        ["Runs", [runsOf(conclusion), ...missed.map((text) => `; ${text.replace(/\.$/, "")}`)]],
+      ],
+    },
   };
 }
 
@@ -145,17 +168,26 @@ function isConfirmed({ confirmation }: Conclusion): boolean {
   return !confirmation?.isIncomplete && pairs.every(([first]) => first.standing === "best");
 }
 
-function originOf({ study, rated, spareRuns = 0 }: Conclusion): string[] {
-  const places = new Set(rated.map(({ plan }) => (isDeterministic(plan) ? "simulated" : `on ${plan.place}`)));
+function placesOf(rated: readonly Rated[]): string {
+  return listed([
+    ...new Set(rated.map(({ plan }) => (isDeterministic(plan) ? "simulated" : `on ${plan.place}`))),
+  ]);
+}
+
+/** "50 runs, all valid". A terminal has the places in place of the noun. */
+function runsOf({ rated, spareRuns = 0 }: Conclusion, noun = placesOf(rated), plural = noun): string {
   const readings = rated.flatMap((each) => each.readings);
   const isSafe = readings.length > 0 && readings.every(({ validity }) => validity === "valid");
-  const validity = isSafe ? ", all valid" : "";
-  const [systems, where, faults] = [systemsOf(rated), listed([...places]), faultsOf(rated)];
+  const [all, validity] = [counted(readings.length + spareRuns, noun, plural), isSafe ? ", all valid" : ""];
+  return spareRuns > 0 ? `${all} (${readings.length} compared${validity})` : `${all}${validity}`;
+}
+
+function originOf(conclusion: Conclusion): string[] {
+  const { study, rated } = conclusion;
+  const [systems, where, faults] = [systemsOf(rated), placesOf(rated), faultsOf(rated)];
   return [
     ...(systems === "" ? [capital(where)] : [systems, where]),
-    spareRuns > 0
-      ? `${counted(readings.length + spareRuns, "run")} (${readings.length} compared${validity})`
-      : `${counted(readings.length, "run")}${validity}`,
+    runsOf(conclusion, "run", "runs"),
     ...study.networks.map(
       (name, _, { length }) => `${length > 1 ? `${name}: ` : ""}${networkWords(study, rated, name)}`,
     ),

@@ -142,7 +142,7 @@ function resultOf(conclusion: Conclusion, own: Rated, { all, chosen }: Group): T
 function byHowMuch(metric: string, own: Rated, best: Rated): string {
   const ratio = shownRatio(metric, own, best);
   const isExact = [own, best].every(({ lowerBounds }) => !lowerBounds?.includes(metric));
-  return isExact && Number.isFinite(ratio) ? `: ${figure(ratio)}× the ${headingOf(metric)}` : "";
+  return isExact && Number.isFinite(ratio) ? `: ${figure(ratio)}× the best` : "";
 }
 
 function againstBaseline(study: Study, own: Rated, all: readonly Rated[]): Text {

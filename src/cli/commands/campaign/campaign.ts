@@ -16,6 +16,7 @@ import { parseShard, shardName } from "../../../settings/shard.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { deferSignals, interruption } from "../../interrupt.ts";
 import { givenOptions, warnIfGiven } from "../../options/options.ts";
+import { printNotice } from "../../output/lines.ts";
 import { printJson } from "../../output/output.ts";
 import { campaignLine, topicOf } from "../../output/progress.ts";
 import { SightingLines } from "../../output/sightings.ts";
@@ -25,7 +26,7 @@ import { warn } from "../../output/terminal.ts";
 import { gate, project, sources } from "../../project.ts";
 import { queuePassword } from "../../queue-password.ts";
 import { confirmFaults, isAttachOption } from "../run/attach.ts";
-import { budgetOf, printShrunk, type ShrinkFlags, shrinkingLine } from "../run/shrink.ts";
+import { budgetOf, type ShrinkFlags, shrinkingLine } from "../run/shrink.ts";
 
 export interface CampaignFlags extends ShrinkFlags {
   readonly page?: string;
@@ -145,7 +146,7 @@ function listener(
 ): (event: unknown) => void {
   const status = new Status();
   const suite = new SuiteLines();
-  const sightings = new SightingLines((line) => stderr.write(line));
+  const sightings = new SightingLines(printNotice);
   return (reported) => {
     const event = reported as CampaignEvent | SuiteEvent;
     if (event.kind === "stopped" || event.kind === "shrunk") status.clear();
@@ -153,10 +154,10 @@ function listener(
     if (event.kind === "progress")
       status.update((takeTask, isLog) => {
         if (event.cells === undefined) return campaignLine(event);
-        return isLog ? suiteLine(event, event.cells) : suite.live(event, event.cells, takeTask);
+        return isLog ? suiteLine(event, event.cells, takeTask) : suite.live(event, event.cells, takeTask);
       }, topicOf(event));
-    else if (event.kind === "cells") stderr.write(`${suite.heading(event)}\n`);
-    else if (event.kind === "cell") stderr.write(`${suite.finished(event)}\n`);
+    else if (event.kind === "cells") suite.begin(event);
+    else if (event.kind === "cell") printNotice(suite.finished(event));
     else if (event.kind === "shrinking")
       status.update((takeTask, isLog) => {
         // Shrinking is a step of the review, and a line of a log names only one stage.
@@ -164,7 +165,7 @@ function listener(
         return shrinkingLine(event.best, event.cpuSeconds, event.budget);
       }, "shrinking");
     else if (event.kind === "warning") warn(event.message);
-    else if (event.kind === "sighted") sightings.show(event);
+    else if (event.kind === "sighted") sightings.show(event, suite.hasFailure);
     // The review stores and shrinks runs, and its summary comes before their reports.
     else if (event.kind === "stopped") holdReports();
     else if (event.kind === "started") {
@@ -174,12 +175,10 @@ function listener(
       // This is printed at the start, since a process that is killed cannot print it.
       if (event.resume !== undefined && resume === undefined && (queue ?? shard) !== undefined)
         stderr.write(`if interrupted, resume with ${event.resume}\n`);
-    } else if (event.kind === "shrunk")
-      printShrunk(event.run, { isExplainedLater: true, isReviewed: event.isReviewed });
-    else if (event.kind === "shard-finished")
+    } else if (event.kind === "shard-finished")
       stdout.write(
         `shard ${shardName(event.shard)} is in ${event.path}; ${event.merge} gives the verdict of all\n`,
       );
-    else show?.(event);
+    else if (event.kind !== "shrunk") show?.(event);
   };
 }

@@ -2,14 +2,14 @@
 
 import { Command, Option } from "commander";
 import { type ExploreOutcome, explorations } from "../../../campaign/explore/campaign.ts";
-import { figuresOfExploration, summaryOfExploration } from "../../../campaign/explore/output.ts";
+import { summaryOfExploration } from "../../../campaign/explore/output.ts";
 import { runCampaign } from "../../../campaign/lifecycle.ts";
 import { timeBudget } from "../../../flags/limits.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { storeOption } from "../../options/options.ts";
 import { addPlanOptions } from "../../options/plan-options.ts";
 import { addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
-import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
 import { context } from "../../project.ts";
@@ -73,8 +73,6 @@ export function exploreCommand(): Command {
 }
 
 function finishExploration(outcome: ExploreOutcome): ExploreOutcome {
-  const summary = summaryOfExploration(outcome);
-  const facts = outcome.validity === "valid" && !isVerbose() ? figuresOfExploration(outcome) : summary.facts;
-  printSummary({ ...summary, facts }, outcome);
+  printSummary(summaryOfExploration(outcome), outcome);
   return outcome;
 }

@@ -22,7 +22,7 @@ it("finds a bug of a user's system, with a line that repeats it, and shrinks it"
   );
   expect(hunted).toMatchObject({
     status: 1,
-    stdout: expect.stringMatching(/Shrunk.*INVALID {2}1 new finding.*F-\w+ new: .*linearizable/s),
+    stdout: expect.stringMatching(/F-\w+ {2}new .*linearizable.*INVALID {2}1 new finding/s),
   });
   const [{ stored, shrunk }] = JSON.parse(readFileSync(join(home, "hunt.json"), "utf8")).findings;
   // Each of the two reports is whole, and was rendered once.
@@ -34,7 +34,7 @@ it("finds a bug of a user's system, with a line that repeats it, and shrinks it"
   });
 
   const [, more] =
-    /Not tested: .*\bone-way\b.*does not declare.*(--faults [\w,-]+)/.exec(hunted.stdout) ?? [];
+    /Not tested +.*\bone-way\b.*does not declare.*(--faults [\w,-]+)/.exec(hunted.stdout) ?? [];
   const wider = await call(`hunt ${more} --trials 1 --seed 1 --jobs 1 --no-corpus --verbose`);
   expect(wider.stdout).toMatch(/random run \d of 1$/m);
   expect(wider.stdout).not.toContain("does not declare");
@@ -60,9 +60,7 @@ it("gives its summary when it is interrupted", async () => {
     if (isFirst && out.includes("found after")) child.kill("SIGINT");
   });
   expect(await once(child, "close")).toEqual([130, null]);
-  expect(out).toMatch(
-    /with the planted bug.*runs?: .*INVALID.*F-\w+ new: .*to test a fix: npx faultline repro/s,
-  );
+  expect(out).toMatch(/with the planted bug.*F-\w+ {2}new .*Repeat +npx faultline repro.*INVALID.*Runs /s);
   expect(readdirSync(join(home, "cut/corpus/raftkv/simulated"))).not.toEqual([]);
 });
 

@@ -1,6 +1,6 @@
 /** `faultline hunt`: any violation in any system, or a planted bug where it is known to show. */
 
-import { stderr, stdout } from "node:process";
+import { stdout } from "node:process";
 import { styleText } from "node:util";
 import { Command } from "commander";
 import { UsageError } from "../../../../core/usage-error.ts";
@@ -9,8 +9,9 @@ import { AIMED_SEEDS, aimedAt } from "../../../campaign/aimed-hunt.ts";
 import { type HuntSettings, hunts } from "../../../campaign/hunt/campaign.ts";
 import type { HuntEvent, HuntOutcome } from "../../../campaign/hunt/conclusion.ts";
 import { forecastLine } from "../../../campaign/hunt/forecast.ts";
-import { factsOfHunt, figuresOfHunt, rerunLines, summaryOfHunt } from "../../../campaign/hunt/output.ts";
+import { summaryOfHunt } from "../../../campaign/hunt/output.ts";
 import { runCampaign } from "../../../campaign/lifecycle.ts";
+import { span } from "../../../campaign/output/summary.ts";
 import { huntingPlan } from "../../../campaign/zoo/hunt.ts";
 import { isAimed, type Planted, plantedIn, systemWith } from "../../../campaign/zoo/targets.ts";
 import { namesOf } from "../../../findings/figure.ts";
@@ -21,9 +22,10 @@ import { natural } from "../../../settings/numbers.ts";
 import { givenOptions, storeOption } from "../../options/options.ts";
 import { addPlanOptions } from "../../options/plan-options.ts";
 import { addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
+import { printLines, printNotice } from "../../output/lines.ts";
 import { addJsonOption, addVerboseOption, draftJson, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
-import { printLines, printSummary } from "../../output/summary.ts";
+import { printSummary } from "../../output/summary.ts";
 import { printable } from "../../output/terminal.ts";
 import { context, project } from "../../project.ts";
 import { addAttachOptions } from "../run/attach.ts";
@@ -190,34 +192,27 @@ async function huntAimed(bugs: readonly Planted[], command: Command): Promise<vo
 export function finishHunt(outcome: HuntOutcome | undefined): HuntOutcome | undefined {
   process.exitCode = 0;
   if (outcome === undefined) stdout.write("this shard has no runs\n");
-  else {
-    // Otherwise the facts were printed before the findings were shrunk.
-    const facts = outcome.trials.invalid === 0 && !isVerbose() ? figuresOfHunt(outcome) : [];
-    printSummary({ ...summaryOfHunt(outcome, isVerbose(), project()), facts }, outcome);
-  }
+  else printSummary(summaryOfHunt(outcome, isVerbose(), project()), outcome);
   return outcome;
 }
 
 export function showHunt(event: HuntEvent): void {
   if (event.kind === "hunting") {
     const { system, place, bug, workloads, faults, seed, recalled } = event;
-    stdout.write(
-      `hunting in ${system} (${place})${bug ? ` with the planted bug ${printable(bug)}` : ""}: ${counted(workloads.length, "workload")}, ` +
-        `${counted(faults.length, "fault")}, ${event.jobs === undefined ? "on a queue" : counted(event.jobs, "job")}, seed ${seed}${recalled > 0 ? `, ${counted(recalled, "plan")} in the corpus` : ""}\n`,
-    );
-  } else if (event.kind === "estimated") stderr.write(`${forecastLine(event)}\n`);
+    const jobs = event.jobs === undefined ? "on a queue" : counted(event.jobs, "job");
+    const planted = bug ? ` with the planted bug ${bug}` : "";
+    const size = isVerbose()
+      ? `${counted(workloads.length, "workload")}, ${counted(faults.length, "fault")}, `
+      : "";
+    const corpus = recalled > 0 ? `, ${counted(recalled, "plan")} in the corpus` : "";
+    printLines([`hunting in ${system} (${place})${planted}: ${size}${jobs}, seed ${seed}${corpus}`]);
+  } else if (event.kind === "estimated") printNotice(forecastLine(event));
   else if (event.kind === "found") {
     const { seconds, signatures, report = "" } = event;
-    stdout.write(
-      `found after ${Math.round(seconds)} s: ${styleText("red", printable(namesOf(signatures, report, project()).join("; ")))}  ${report}\n`,
-    );
+    const names = span("invalid", namesOf(signatures, report, project()).join("; "));
+    printLines([[`found after ${Math.round(seconds)} s: `, names, `  ${report}`]]);
   } else {
-    const { trials, explored } = event.summary;
-    const facts = factsOfHunt(event.summary, isVerbose(), event.cpuSeconds);
-    // Before a finding, only the numbers of cases and trials matter, and whether the finding occurred again.
-    const brief = [...facts.slice(0, explored ? 2 : 1), ...rerunLines(event.summary)];
-    if (isVerbose()) printLines(facts);
-    else if (trials.invalid > 0) printLines(brief);
+    printLines([""]);
     // Shrinking takes long, and may be interrupted.
     draftJson(event.summary);
   }

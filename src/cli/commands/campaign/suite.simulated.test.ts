@@ -122,8 +122,8 @@ describe("a suite", () => {
     expect(done).toBeLessThan(16);
     const resumed = suite(["--resume", directory, "--jobs", "1"]);
     expect(resumed.status).toBe(1);
-    expect(resumed.stdout).toContain("report: halves/");
-    expect(resumed.stdout).not.toContain("report: store/");
+    expect(resumed.stdout).toMatch(/Report +halves\//);
+    expect(resumed.stdout).not.toMatch(/Report +store\//);
     const [whole] = directories("whole") as [string];
     expect(essence(summaryOf(directory))).toEqual(essence(summaryOf(whole)));
   });
@@ -199,7 +199,7 @@ describe("a suite", () => {
     expect(stdout).toContain("nothing was run");
     expect(stdout).toMatch(/0 runs, .* in 5 tests/);
     expect(stdout).toMatch(/Not tested: sound: .* and .* \(the time ran out\).*--budget/);
-    expect(stdout).toContain("resume: npx faultline suite --resume store/suites/mine/");
+    expect(stdout).toMatch(/Resume +npx faultline suite --resume store\/suites\/mine\//);
   });
 
   it.each<[readonly string[], RegExp]>([

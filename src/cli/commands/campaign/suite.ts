@@ -25,6 +25,7 @@ import { seconds } from "../../../settings/spellings.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
+import { printLines } from "../../output/lines.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
@@ -126,12 +127,9 @@ export function suiteCommand(): Command {
         storesNoPass: AS_SIDE in env,
         onlyMeasures: AS_MEASURING in env,
       };
-      // Each finding names its shrunk run, so the run itself is not printed.
-      const notify: typeof session.notify = (event) =>
-        session.notify(event.kind === "shrunk" ? { kind: "stopped" } : event);
       await finishing(
         runSuite(
-          { ...session, notify },
+          session,
           () => afterBuild(session, suite),
           seconds("--budget", flags.budget),
           overridesIn(flags),
@@ -189,5 +187,8 @@ function overridesIn(flags: SuiteFlags): readonly string[] {
 export function finishSuite(outcome: SuiteOutcome): void {
   printJson(outcome);
   if (outcome.cells.length === 0) stdout.write("this shard has no runs\n");
-  else printSummary(summaryOfSuite(outcome, outcome.resume), outcome);
+  else {
+    printLines([""]);
+    printSummary(summaryOfSuite(outcome, outcome.resume), outcome);
+  }
 }

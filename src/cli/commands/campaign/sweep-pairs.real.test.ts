@@ -27,7 +27,7 @@ it("finds a planted bug, and prints a line that repeats it", async () => {
     "--verbose",
   );
   expect(status).toBe(1);
-  const repeat = /repeat: npx faultline (.*)/.exec(stdout)?.[1] ?? "";
+  const repeat = /Repeat +npx faultline (.*)/.exec(stdout)?.[1] ?? "";
   expect((await faultline([...split(repeat), "--shrink-budget", "0"], home)).status).toBe(1);
 });
 

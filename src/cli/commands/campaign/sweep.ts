@@ -4,16 +4,9 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import { mergeScopes } from "../../../../core/scope.ts";
 import { runCampaign } from "../../../campaign/lifecycle.ts";
-import type { Text } from "../../../campaign/output/summary.ts";
 import { SEEDS, type SweepSettings, sweepSettings, sweeps } from "../../../campaign/sweep/campaign.ts";
 import type { SweepEvent, SweepSummary } from "../../../campaign/sweep/conclusion.ts";
-import {
-  factsOfSweep,
-  failingSeeds,
-  figuresOfSweep,
-  pageOfSweep,
-  summaryOfSweep,
-} from "../../../campaign/sweep/output.ts";
+import { pageOfSweep, summaryOfSweep } from "../../../campaign/sweep/output.ts";
 import { RUNS_PER_PAIR } from "../../../campaign/sweep/pairs.ts";
 import { budgetIn } from "../../../flags/limits.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
@@ -26,7 +19,7 @@ import { printResult, runJson } from "../../output/print.ts";
 import { printLines, printSummary } from "../../output/summary.ts";
 import { context, project } from "../../project.ts";
 import { addAttachOptions } from "../run/attach.ts";
-import { shrinkOption } from "../run/shrink.ts";
+import { announceFailure, shrinkOption } from "../run/shrink.ts";
 import {
   addQueueOptions,
   addShardOptions,
@@ -122,28 +115,15 @@ export function finishSweep(summary: SweepSummary | undefined): SweepJson {
     };
   }
   const { run, shrunk } = summary;
-  // The figures of a failure and the runs of a cluster were printed when they were made.
-  const tracked = summary.tracked.map(({ stored: _, shrunk: small, ...rest }) =>
-    rest.explanation && small ? { ...rest, shrunk: small } : rest,
-  );
-  const facts = summary.seeds.invalid === 0 && !isVerbose() ? figuresOfSweep(summary) : [];
-  printSummary(
-    { ...summaryOfSweep({ ...summary, tracked }), facts },
-    { whole: () => pageOfSweep(summary, project()) },
-  );
+  printSummary(summaryOfSweep(summary), { whole: () => pageOfSweep(summary, project()) });
   return { ...summary, run: run && runJson(run), shrunk: shrunk && runJson(shrunk) };
 }
 
 export function showSweep(event: SweepEvent): void {
-  if (event.kind === "swept") return void printLines(linesBeforeReview(event.summary));
-  const checkers = isVerbose() ? `, found by ${event.checkers.join(", ") || "no checker"}` : "";
-  stdout.write(`\nseed ${event.run.plan.seed}${checkers}:\n`);
-  printResult(event.run, { isExplainedLater: true });
-}
-
-/** A pass has its figures under its verdict instead. A single kind of failure is named by the run that follows. */
-function linesBeforeReview(summary: SweepSummary): Text[] {
-  if (isVerbose()) return factsOfSweep(summary);
-  if (summary.seeds.invalid === 0) return [];
-  return [...figuresOfSweep(summary), ...(summary.findings.length > 1 ? failingSeeds(summary) : [])];
+  if (event.kind !== "kept" || event.run.result.validity !== "invalid") return;
+  if (isVerbose()) {
+    printLines([`seed ${event.run.plan.seed}, found by ${event.checkers.join(", ") || "no checker"}:`]);
+    printResult(event.run);
+    printLines([""]);
+  } else announceFailure(event.run);
 }

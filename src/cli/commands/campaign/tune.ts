@@ -17,13 +17,14 @@ import { requireNetworksKept } from "../../../campaign/tune/overrides.ts";
 import { listStudies } from "../../../catalogue.ts";
 import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { overridesOf, studyWith } from "../../../flags/overrides.ts";
-import { builtins } from "../../../registry.ts";
+import { builtins, isDeterministic } from "../../../registry.ts";
 import { holdReports } from "../../../run/held-reports.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { numbered } from "../../../store/formats.ts";
 import { allowOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
-import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
+import { printNotice } from "../../output/lines.ts";
+import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
 import { context, project } from "../../project.ts";
@@ -106,7 +107,8 @@ export function tuneCommand(): Command {
       let opening: string | undefined;
       // A study that is refused never starts, so its error is the only line.
       const notify = (event: CampaignEvent): void => {
-        if (event.kind === "started" && opening !== undefined) stderr.write(`${opening}\n`);
+        if (event.kind === "started" && opening !== undefined)
+          for (const line of opening.split("\n")) printNotice(line);
         session.notify(event);
       };
       const settings = (): TuneSettings => {
@@ -120,7 +122,9 @@ export function tuneCommand(): Command {
           overrides,
         };
         const runnable = runnableSettings({ ...chosen, ...changes }, session);
-        if (session.shard === undefined) opening = openingOf(runnable.study, runnable.budget);
+        // A simulated study mostly ends within seconds, and its progress names the budget.
+        const isSlow = confirm !== undefined || isVerbose() || !isDeterministic(runnable.study.base);
+        if (session.shard === undefined && isSlow) opening = openingOf(runnable.study, runnable.budget);
         if (confirm !== undefined) opening += `\n${forecastOf(runnable, confirm, session)}`;
         return runnable;
       };

@@ -4,14 +4,16 @@ import { stderr, stdin, stdout } from "node:process";
 import { styleText } from "node:util";
 import { Command } from "commander";
 import { pageAt } from "../../../campaign/output/files.ts";
+import { verdictLine } from "../../../campaign/output/layout.ts";
+import { scopeFields } from "../../../campaign/output/scope.ts";
 import { type PreflightFlags, preflightOptions } from "../../../etcd/preflight/flags.ts";
 import type { PreflightOptions } from "../../../etcd/preflight/options.ts";
 import { summaryOfPreflight, TONES } from "../../../etcd/preflight/output.ts";
 import { type CheckResult, label, type PreflightResult } from "../../../etcd/preflight/result.ts";
 import { addPreflightOptions, askPassword } from "../../options/preflight-flags.ts";
-import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
+import { printAnswer, printLines } from "../../output/lines.ts";
+import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions, printPage } from "../../output/page.ts";
-import { omissionsText } from "../../output/scope.ts";
 import { printable, VERDICT_COLOURS, warn } from "../../output/terminal.ts";
 
 const EXAMPLES = `
@@ -37,10 +39,11 @@ export function preflightCommand(): Command {
           ? await examine(await preflightOptions(flags, ask))
           : await examineAttached(command, ask);
       if (result.leftBehind !== undefined) warn(result.leftBehind);
-      stdout.write(
-        `\n${styleText([VERDICT_COLOURS[TONES[result.status]], "bold"], label(result.status))}  ${result.summary}\n`,
-      );
-      stdout.write(omissionsText(result.scope));
+      printLines([""]);
+      printAnswer({
+        verdict: verdictLine(TONES[result.status], result.summary, label(result.status)),
+        fields: scopeFields({ ...result.scope, checked: [] }, { isVerbose: isVerbose() }),
+      });
       printJson(result);
       printPage((file) => pageAt(file, summaryOfPreflight(result)));
       process.exitCode = EXIT_CODES[result.status];

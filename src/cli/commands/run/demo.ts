@@ -9,7 +9,7 @@ import { Command } from "commander";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { describeCause } from "../../../../reports/explain/cause.ts";
-import { counted } from "../../../../reports/html/format.ts";
+import { amount, counted } from "../../../../reports/html/format.ts";
 import { holdReports } from "../../../run/held-reports.ts";
 import { replayRun } from "../../../run/replay.ts";
 import { resolve } from "../../../run/resolve.ts";
@@ -18,9 +18,9 @@ import { runInMemory } from "../../../run/stored-run.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { storeOption } from "../../options/options.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
-import { headlineOf, scriptOf } from "../../output/print.ts";
+import { headlineOf, stepsOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
-import { printable, verdictLabel } from "../../output/terminal.ts";
+import { painted, printable, verdictLabel } from "../../output/terminal.ts";
 import { project } from "../../project.ts";
 
 /** Clients give up soon, so that those of a leader that is cut off read again before it steps down. */
@@ -72,14 +72,14 @@ async function demonstrate(store: string): Promise<string | undefined> {
   step("2. The same with a planted bug: the leader answers reads without asking whether it still leads.");
   const found = await hunt();
   if (found === undefined) return `no client saw the planted bug in ${SEEDS} seeds`;
-  say(`${verdictLabel("invalid")}  ${sizeOf(found.run)}, with seed ${found.seed}`, "");
+  say(`${verdictLabel("invalid")}  ${sizeOf(found.run)}`, "");
 
   const small = await shrunk({ ...BROKEN, seed: found.seed }, store);
   const { plan, result, directory, report } = small;
   step(`3. That run shrinks to ${extent(plan)}.`);
   say(
     styleText("red", headlineOf(small)),
-    ...scriptOf(small),
+    ...stepsOf(small).map((line) => painted(line).replace(/^ {4}/, "")),
     ...(result.cause ? describeCause(result.cause) : []),
     "",
   );
@@ -111,7 +111,7 @@ function shrunk(plan: PlanInput, store: string): Promise<ShrunkRun> {
 
 function sizeOf({ result: { counts, faults } }: Run): string {
   const partitions = faults.reduce((sum, { starts }) => sum + starts, 0);
-  return `${counted(counts.operations, "operation")} and ${counted(partitions, "partition")} in ${Math.round(counts.virtualSeconds)} virtual seconds`;
+  return `${amount(counts.operations)} operations and ${counted(partitions, "partition")} in ${Math.round(counts.virtualSeconds)} virtual seconds`;
 }
 
 function step(text: string): void {

@@ -71,7 +71,7 @@ it("a failure is shrunk to a script that the correct node passes, and is checked
   expect(found.status).toBe(1);
   expect(found.stderr).not.toContain("warning");
   expect(found.stdout).toMatch(
-    /msgs-per-op: [\d.]+ between servers.*\n {2}stable-latencies in ms: 0: \d+, 0.5: \d+, 0.95: .*\nShrunk to/,
+    /msgs-per-op +[\d.]+ between servers.*\n {2}stable-latencies +0: \d+ ms, 0.5: \d+ ms, 0.95: [^]*Shrunk +to/,
   );
   const report = readFileSync(join(home, "store/latest/report.html"), "utf8");
   const { rows } = extracted(report, "viewer-data", 1e8);

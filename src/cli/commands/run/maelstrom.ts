@@ -1,8 +1,7 @@
 /** `faultline maelstrom`: Maelstrom's command line, for nodes that speak its protocol. */
 
 import { randomInt } from "node:crypto";
-import { argv, stdout } from "node:process";
-import { styleText } from "node:util";
+import { argv } from "node:process";
 import { Command } from "commander";
 import { fields, strings } from "../../../../core/history/fault-spans.ts";
 import type { Json } from "../../../../core/history/op.ts";
@@ -10,9 +9,12 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { failuresOf } from "../../../../core/result/failure.ts";
 import { exitCode, type RunResult } from "../../../../core/result.ts";
 import { NETWORK, PROTOCOL } from "../../../../systems/maelstrom/verdicts.ts";
+import { type Field, indented } from "../../../campaign/output/layout.ts";
+import type { Text } from "../../../campaign/output/summary.ts";
 import { type SweepChoices, sweepSettings } from "../../../campaign/sweep/campaign.ts";
 import { timeBudget } from "../../../flags/limits.ts";
 import { programOf, refuseDashes } from "../../../flags/maelstrom.ts";
+import { isDeterministic } from "../../../registry.ts";
 import { fitting, quote } from "../../../run/repeat-line.ts";
 import { withDefaults } from "../../../run/resolve.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
@@ -23,12 +25,12 @@ import { AliasOption, storeOption } from "../../options/options.ts";
 import { rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addVerboseOption } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
-import { printResult } from "../../output/print.ts";
-import { printable, warn } from "../../output/terminal.ts";
+import { type Additions, printResult } from "../../output/print.ts";
+import { warn } from "../../output/terminal.ts";
 import { openProject, project } from "../../project.ts";
 import { runSweep } from "../campaign/sweep.ts";
 import { serveCommand } from "../store/serve.ts";
-import { type ShrinkFlags, shrinkFailure, shrinkOption } from "./shrink.ts";
+import { announceFailure, reduceFailure, type ShrinkFlags, shrinkOption, willShrink } from "./shrink.ts";
 
 interface TestFlags extends MaelstromFlags, ShrinkFlags, Pick<TrialFlags, "budget"> {
   readonly jobs?: string;
@@ -80,13 +82,22 @@ async function runOnce(asked: PlanInput, flags: TestFlags): Promise<void> {
   );
   const typed = `npx faultline ${words.map(quote).join(" ")}`;
   const repeat = fitting(typed, run.plan, run.directory, project());
-  printResult(
-    { ...run, result: { ...run.result, verdicts }, repeat },
-    broken && { error: broken.explanation },
-  );
-  stdout.write(figuresOf(run).join(""));
+  const print = ({ fields = [], ...additions }: Additions): void =>
+    printResult(
+      { ...run, result: { ...run.result, verdicts }, repeat },
+      {
+        ...additions,
+        error: broken?.explanation,
+        details: lastWordsOf(run),
+        fields: [...figuresOf(run), ...fields],
+      },
+    );
   const isLimit = failuresOf(run.result).every(({ checker }) => LIMITS.includes(checker));
-  const shrunk = !isLimit && run.result.counts.operations > 1 ? await shrinkFailure(run, flags) : undefined;
+  const isShrunk =
+    !isLimit && run.result.counts.operations > 1 && isDeterministic(run.plan) && willShrink(run, flags);
+  if (isShrunk) announceFailure(run);
+  else print({});
+  const { shrunk } = isShrunk ? await reduceFailure(run, flags, print) : {};
   await printReport(shrunk ?? run);
   process.exitCode = exitCode(run.result);
 }
@@ -108,34 +119,25 @@ function evidenceOf(
 }
 
 /** What Maelstrom's users look for in its results, under its names, and what helps with a failure. */
-function figuresOf({ result, directory }: StoredRun): string[] {
+function figuresOf({ result }: StoredRun): Field[] {
   const { msgsPerOp, staleSeqKv } = evidenceOf(result, NETWORK);
   const { stableLatencies = null } = evidenceOf(result, "broadcast", "set");
-  const { node, stderr } = evidenceOf(result, PROTOCOL);
-  const lines: string[] = [];
-  if (msgsPerOp !== undefined) {
-    const { servers, all } = fields(msgsPerOp);
-    lines.push(`${styleText("bold", "msgs-per-op")}: ${servers} between servers, ${all} in all`);
-  }
+  const [{ servers, all }, { count, last }] = [fields(msgsPerOp ?? null), fields(staleSeqKv ?? null)];
   const quantiles = Object.entries(fields(stableLatencies)).sort(([a], [b]) => Number(a) - Number(b));
-  if (quantiles.length > 0)
-    lines.push(
-      `${styleText("bold", "stable-latencies")} in ms: ${quantiles.map(([share, ms]) => `${share}: ${ms}`).join(", ")}`,
-    );
-  if (staleSeqKv !== undefined && result.validity === "invalid") {
-    const { count, last } = fields(staleSeqKv);
-    lines.push(
-      `seq-kv served ${count} requests from an old state, which is allowed. The last: ${printable(String(last))}.`,
-      "  A node sees the newest state after it has written a new value. Without stale reads: --set maelstrom.staleReads=false",
-    );
-  }
-  if (typeof node === "string") {
-    const logged = strings(stderr).map((line) => `  ${printable(line)}`);
-    const file = `${directory.path}/members/${node}.log`;
-    lines.push(
-      logged.length === 0 ? `${node} wrote nothing to stderr` : `${node}'s last lines on stderr (${file}):`,
-      ...logged,
-    );
-  }
-  return lines.map((line) => `  ${line}\n`);
+  const stale = `served ${count} requests from an old state, which is allowed. The last: ${last}. A node sees the newest state after it has written a new value. Without stale reads: --set maelstrom.staleReads=false`;
+  return [
+    ["msgs-per-op", msgsPerOp === undefined ? undefined : `${servers} between servers, ${all} in all`],
+    ["stable-latencies", quantiles.map(([share, ms]) => `${share}: ${ms} ms`).join(", ")],
+    ["seq-kv", staleSeqKv !== undefined && result.validity === "invalid" ? stale : undefined],
+  ];
+}
+
+/** What the node that has broken the protocol wrote last. */
+function lastWordsOf({ result, directory }: StoredRun): Text[] {
+  const { node, stderr } = evidenceOf(result, PROTOCOL);
+  if (typeof node !== "string") return [];
+  const [logged, file] = [strings(stderr), `${directory.path}/members/${node}.log`];
+  const title =
+    logged.length === 0 ? `${node} wrote nothing to stderr` : `${node}'s last lines on stderr (${file}):`;
+  return [title, ...indented(logged)];
 }

@@ -26,7 +26,7 @@ it("heads a failure as repro and its report do, whose failing form is the latest
   const { stdout } = await faultline(["repro", "split-brain"], home);
   const page = readFileSync(join(home, "store/latest/report.html"), "utf8");
   const headline = textOf(/<h1>.*?<\/h1>/s.exec(page)[0]);
-  expect(stdout).toContain(`with the bug  half of the nodes count as a quorum  ${headline}\n`);
+  expect(stdout).toContain(`  Seen    ${headline}\n`);
   expect(await faultline(["check", "store/latest"], home)).toMatchObject({ status: 1 });
   writeFileSync(join(home, "sent.html"), page);
   for (const run of ["store/latest", "sent.html"])

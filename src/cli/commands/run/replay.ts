@@ -8,7 +8,10 @@ import { styleText } from "node:util";
 import { Command } from "commander";
 import { exitCode } from "../../../../core/result.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
+import { accountLines, lesserSteps } from "../../../../reports/account/text.ts";
 import { summaryOf } from "../../../../reports/scope/guarantees.ts";
+import { indented } from "../../../campaign/output/layout.ts";
+import { shortAccount } from "../../../campaign/output/steps.ts";
 import type { ExecFlags } from "../../../flags/exec.ts";
 import type { InspectFlags } from "../../../flags/inspect.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
@@ -26,10 +29,10 @@ import { withDefaults } from "../../../run/resolve.ts";
 import { givenOptions } from "../../options/options.ts";
 import { addPlanOptions, OF_ONE_RUN } from "../../options/plan-options.ts";
 import { addTrialOptions } from "../../options/trial-flags.ts";
-import { addJsonOption, addVerboseOption, printJson, VERBOSE } from "../../output/output.ts";
-import { accountOf, omissionLines } from "../../output/print.ts";
+import { printAnswer, verdictOfRun } from "../../output/lines.ts";
+import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
+import { scopeOf } from "../../output/print.ts";
 import { printable } from "../../output/terminal.ts";
-import { indented, printFitted } from "../../output/verdict.ts";
 import { context, gate, project } from "../../project.ts";
 import { addInspectOptions, coverageOption, inspected, printCoverage, wantsDebugger } from "./debugging.ts";
 import { addExecOptions, execute } from "./exec.ts";
@@ -45,8 +48,6 @@ Examples:
 
 type Flags = PlanFlags & InspectFlags & ExecFlags & { readonly coverage?: boolean };
 
-/** The line that says whether the runs are identical. */
-const ROWS_BEFORE_VERDICT = 1;
 const ONE_NODE = "Simulated programs and clients run on Node's own modules: use that version to repeat it.";
 const ONE_BUILD =
   "A seed gives the same run only in the same build: install that one to repeat it, or use check and report, which need no replay.";
@@ -145,12 +146,13 @@ export async function printReplay(
     const story = isExplained
       ? await bestEffort("the explanation", () => storyOfReplay(run, project()))
       : undefined;
-    const verdict = `${result.validity}: ${printable(story?.headline ?? summaryOf(result))}`;
-    const steps = story && !isInspected ? (accountOf(story) ?? []) : [];
-    printFitted(
-      [{ lines: [verdict, ...indented(omissionLines(result, VERBOSE))] }, ...steps],
-      ROWS_BEFORE_VERDICT,
-    );
+    const account = story && !isInspected ? accountLines(story) : undefined;
+    const [verdict, vacuity] = verdictOfRun(result, story?.headline ?? summaryOf(result));
+    printAnswer({
+      details: indented(shortAccount(account ?? [], story && !isVerbose() ? lesserSteps(story) : [])),
+      verdict,
+      fields: [vacuity, ...scopeOf(result, result.validity === "valid")],
+    });
   }
   for (const note of [otherBuild, otherNode, otherPlatform])
     if (note !== undefined) stdout.write(`${printable(note)}\n`);

@@ -1,11 +1,12 @@
-/** What `faultline repro` prints of a scenario. A file is the user's text, so its words are made printable. */
+/** What `faultline repro` prints of a scenario. */
 
-import { styleText } from "node:util";
 import { suggestion } from "../../../../core/plan.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
 import { assignmentOf, describeLoss, lostWritesOf } from "../../../../reports/explain/lost-writes.ts";
-import { capital } from "../../../../reports/html/format.ts";
+import { capital, listed } from "../../../../reports/html/format.ts";
 import { remarksBeside } from "../../../../reports/scope/words.ts";
+import { answerLines, type Field, fieldsOf, indented, verdictLine } from "../../../campaign/output/layout.ts";
+import { span, type Text } from "../../../campaign/output/summary.ts";
 import type { Answer } from "../../../findings/gone.ts";
 import { huntJson, huntSentences, passesSentence } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
@@ -14,17 +15,10 @@ import type { StoredRun } from "../../../run/stored-run.ts";
 import { type Outcome, shownBy } from "../../../scenarios/runner.ts";
 import { type FormName, formOf, type Scenario } from "../../../scenarios/scenario.ts";
 import { outcomeInWords } from "../../../scenarios/words.ts";
+import { explain } from "../../output/explained.ts";
 import { isVerbose } from "../../output/output.ts";
-import {
-  explanationOf,
-  headlineOf,
-  lastStageLines,
-  omissionLines,
-  runJson,
-  scriptOf,
-} from "../../output/print.ts";
-import { printable, verdictLabel } from "../../output/terminal.ts";
-import { indented } from "../../output/verdict.ts";
+import { faultsIn, headlineOf, repeatLabel, runJson, scopeOf, stepsOf } from "../../output/print.ts";
+import { printable } from "../../output/terminal.ts";
 
 /** One stored run of a form. Its `code` is 0 if the run showed what the form should show. */
 export interface Attempt extends Pick<Outcome<StoredRun>, "run" | "code"> {
@@ -41,8 +35,6 @@ export interface Shown extends Outcome<StoredRun> {
 }
 
 const VERDICTS = ["valid", "invalid", "unknown"] as const;
-/** How many lost writes are named without `--verbose`. */
-const MOST_LOST = 6;
 
 /** The label of each form's row, and its conclusion by its exit code. */
 const FORM_WORDS: { readonly [form in FormName]: { doing: string; conclusions: readonly string[] } } = {
@@ -57,12 +49,12 @@ const FORM_WORDS: { readonly [form in FormName]: { doing: string; conclusions: r
 };
 
 /** `changes` are the flags of `--set`. With them, the scenario's own words may be untrue of its runs. */
-export function headingLines({ name, summary, story, broken }: Scenario, changes: string): string[] {
+export function headingLines({ name, summary, story, broken }: Scenario, changes: string): Text[] {
   const told = isVerbose() ? story : undefined;
   const text = changes === "" ? told : `These runs differ from the scenario by ${changes}.`;
   return [
-    `${styleText("bold", printable(name))}${summary === undefined ? "" : `: ${printable(summary)}`}`,
-    ...(text === undefined ? [] : ["", printable(text)]),
+    [span("strong", name), summary && `: ${summary}`],
+    ...(text === undefined ? [] : ["", text]),
     ...(text !== undefined || broken !== undefined ? [""] : []),
   ];
 }
@@ -98,24 +90,18 @@ function failedAttempts({ isDemonstration }: Scenario, { attempts, run }: Shown)
   );
 }
 
-function attemptLines(scenario: Scenario, shown: Shown): string[] {
-  return failedAttempts(scenario, shown).flatMap((each) => [
-    printable(`attempt ${each.number} ${failureOf(each)}`),
-    `  its report: ${each.run.report}`,
-  ]);
+function attemptFields(scenario: Scenario, shown: Shown): Field[] {
+  const which = scenario.broken === undefined ? "" : `${FORM_WORDS[shown.form].doing}, `;
+  const texts = failedAttempts(scenario, shown).map(
+    (each) => `${which}attempt ${each.number} ${failureOf(each)}; report: ${each.run.report}`,
+  );
+  return fieldsOf("Warning", texts);
 }
 
-export function formLines(scenario: Scenario, shown: readonly Shown[], changes: string): string[] {
+export function formLines(scenario: Scenario, shown: readonly Shown[], changes: string): Text[] {
   return scenario.broken === undefined
     ? shown.flatMap((each) => regressionLines(scenario, each))
-    : [...comparisonLines(scenario, shown, changes), ...relatedLines(scenario)];
-}
-
-function relatedLines({ related }: Scenario): string[] {
-  if (related === undefined) return [];
-  const width = Math.max(...related.scenarios.map(({ name }) => name.length));
-  const rows = related.scenarios.map(({ name, summary }) => `repro ${name.padEnd(width)}  ${summary}`);
-  return ["", related.why, ...indented(rows)];
+    : comparisonLines(scenario, shown, changes);
 }
 
 /** The outcome of a form in one line. */
@@ -125,103 +111,121 @@ function wordsOf(scenario: Scenario, shown: Shown): string {
   return answer?.explored === undefined ? outcomeInWords(scenario, form, shown) : passesSentence(answer);
 }
 
-/** What follows that line: the rest of what the hunt has shown, and the script that it has found. */
-function huntLines({ answer, run }: Shown): string[] {
-  if (answer === undefined) return [];
-  const sentences = huntSentences(answer).map(printable);
-  if (answer.newFailure !== undefined) return sentences.slice(1);
-  if (answer.foundIn === undefined) return sentences;
-  return [...sentences.slice(1), ...(explanationOf(run)?.flatMap(({ lines }) => lines) ?? scriptOf(run))];
+/** The rest of what the hunt has shown. */
+function huntFields({ answer }: Shown): Field[] {
+  const isInWords = answer?.newFailure !== undefined || answer?.foundIn !== undefined;
+  return fieldsOf("Hunt", answer ? huntSentences(answer).slice(isInWords ? 1 : 0) : []);
 }
 
-function regressionLines(scenario: Scenario, shown: Shown): string[] {
+/** The steps that a hunt has found are new to the user. */
+function foundSteps({ answer, run }: Shown): Text[] {
+  return answer?.foundIn === undefined ? [] : stepsOf(run);
+}
+
+function regressionLines(scenario: Scenario, shown: Shown): Text[] {
   const { code, run } = shown;
-  const words = printable(wordsOf(scenario, shown));
-  const verdict = `${verdictLabel(VERDICTS[code])}  ${code === 1 ? printable(headlineOf(run)) : words}`;
-  const lines = [
-    ...(code === 1 ? [words, ...lastStageLines(run)] : []),
-    ...huntLines(shown),
-    ...(code === 1 && shownBy(scenario, run) ? adviceOf(scenario) : []),
-    ...omissionLines(run.result),
-    ...remarksOn(scenario, run),
-    `report: ${run.report}`,
-    ...(code === 0 ? [] : [`repeat: ${run.repeat}`]),
-    ...attemptLines(scenario, shown),
-  ];
-  return [verdict, ...indented(lines)];
+  const words = wordsOf(scenario, shown);
+  return answerLines({
+    details: [...foundSteps(shown), ...indented(code === 1 ? (explain(run)?.context ?? []) : [])],
+    verdict: verdictLine(VERDICTS[code], code === 1 ? headlineOf(run) : words),
+    fields: [
+      ["Runs", code === 1 ? words : undefined],
+      ...huntFields(shown),
+      ...(code === 1 && shownBy(scenario, run) ? adviceOf(scenario) : []),
+      ...scopeOf(run.result),
+      ...fieldsOf("Note", remarksOn(scenario, run)),
+      ...attemptFields(scenario, shown),
+      ["Report", run.report],
+      [repeatLabel(run.plan), code === 0 ? undefined : run.repeat],
+    ],
+  });
 }
 
-function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: string): string[] {
-  const all: string[] = [];
-  const wayOf = (form: FormName): string => {
+function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: string): Text[] {
+  const { right, related, isDemonstration } = scenario;
+  const width = Math.max(...shown.map(({ run }) => run.result.validity.length));
+  const rows = shown.map(({ form, run: { result } }): Text => {
     const { way, settings } = formOf(scenario, form);
-    return changes === ""
-      ? printable(way ?? (setFlags(settings).join(" ") || "with no setting changed"))
-      : "with --set";
-  };
-  const width = Math.max(...shown.map(({ form }) => wayOf(form).length));
-  for (const each of shown) {
-    const { form, code, run, presence } = each;
-    const isCounted = form === "right" && presence !== undefined && code !== 1;
-    const found = isCounted ? wordsOf(scenario, each) : headlineOf(run);
-    all.push(`${FORM_WORDS[form].doing}  ${wayOf(form).padEnd(width)}  ${printable(found)}`);
-  }
-  if (scenario.right.none) all.push(`there is no fix to run: ${printable(scenario.right.none)}`);
-  const observed = isVerbose() ? observedIn(scenario, shown) : [];
-  for (const line of [...observed, ...lostIn(shown), ...adviceOf(scenario)]) all.push("", line);
-  all.push("");
-  const repeated = shown.find(({ code }) => code !== 0) ?? shown[0];
+    const how =
+      changes === "" ? (way ?? (setFlags(settings).join(" ") || "with no setting changed")) : "with --set";
+    return [
+      `  ${capital(FORM_WORDS[form].doing)}  `,
+      span(result.validity, result.validity.toUpperCase().padEnd(width)),
+      `  ${how}`,
+    ];
+  });
   const advice =
     changes === ""
       ? "the bug does not show in every run; raise --trials to try more often"
       : `${changes} may have removed the bug; if not, raise --trials to try more often`;
-  all.push(conclusionOf(shown));
-  for (const each of shown) {
+  const broken = shown.find(({ form }) => form === "broken");
+  const outcomes = shown.flatMap((each): Field[] => {
     const { form, code, run, presence } = each;
-    const failed = attemptLines(scenario, each);
-    const number = each.attempts.find((attempt) => attempt.run === run)?.number;
-    const isMissed = form === "broken" ? code !== 0 : code === 1 && presence !== undefined;
-    const lines = [
-      ...(isMissed ? [code === 2 && !presence ? advice : printable(wordsOf(scenario, each))] : []),
-      ...huntLines(each),
-      ...omissionLines(run.result, "the report", true),
-      ...(scenario.isDemonstration ? [] : remarksOn(scenario, run)),
-      `report: ${run.report}`,
-      ...(isVerbose() || each === repeated ? [`repeat: ${run.repeat}`] : []),
-      ...failed,
+    const isMissed = form === "broken" ? code !== 0 : presence !== undefined;
+    const isInconclusive = run.result.validity === "unknown" || (form === "right" && code === 2);
+    return [
+      [
+        form === "broken" ? "Seen" : "With fix",
+        run.result.validity === "invalid" || (isInconclusive && !presence) ? headlineOf(run) : undefined,
+      ],
+      ["Runs", isMissed ? (code === 2 && !presence ? advice : wordsOf(scenario, each)) : undefined],
+      ...huntFields(each),
     ];
-    const label = `${FORM_WORDS[form].doing}${failed.length > 0 ? `, in attempt ${number}` : ""}:`;
-    all.push(...indented([label, ...indented(lines)]));
-  }
-  return all;
+  });
+  const caveats = shown.flatMap((each) => [
+    ...scopeOf(each.run.result, false, true),
+    ...fieldsOf("Note", isDemonstration ? [] : remarksOn(scenario, each.run)),
+    ...attemptFields(scenario, each),
+  ]);
+  const unexpected = shown.filter(({ code }) => code !== 0);
+  const linked = isVerbose()
+    ? shown
+    : [...new Set([broken ?? shown[0], ...unexpected])].flatMap((each) => each ?? []);
+  const repeated = isVerbose() ? shown : unexpected.slice(0, 1);
+  return answerLines({
+    details: [...rows, ...shown.flatMap(foundSteps)],
+    verdict: conclusionOf(shown),
+    fields: [
+      ["Faults", broken && faultsIn(broken.run.result)],
+      ...outcomes,
+      ["Observed", isVerbose() ? observedIn(scenario, broken?.run) : undefined],
+      ["Lost", lostIn(broken?.run)],
+      ...adviceOf(scenario),
+      ["Note", right.none && `there is no fix to run: ${right.none}`],
+      // Both runs mostly have the same caveats.
+      ...new Map(caveats.map((each) => [JSON.stringify(each), each])).values(),
+      ...fieldsOf(
+        "Report",
+        linked.map(({ run }) => run.report),
+      ),
+      ...repeated.map(({ run }): Field => [repeatLabel(run.plan), run.repeat]),
+      ["More", related && `${related.why} ${listed(related.scenarios.map(({ name }) => name))}`],
+    ],
+  });
 }
 
 /** Such as "The bug is reproduced, and the fix passes." */
-function conclusionOf(shown: readonly Shown[]): string {
+function conclusionOf(shown: readonly Shown[]): Text {
   const [first, second] = shown.map(({ code }) => code === 0);
   const clauses = shown.map(({ form, code }) => FORM_WORDS[form].conclusions[code]);
   const sentence = `${capital(clauses.join(first === second ? ", and " : ", but "))}.`;
-  return styleText(["bold", first && second !== false ? "green" : "red"], sentence);
+  return span(first && second !== false ? "valid" : "invalid", sentence);
 }
 
 /** The checker's explanation of the broken form's anomaly. */
-function observedIn(scenario: Scenario, shown: readonly Shown[]): string[] {
-  const { run } = shown.find(({ form }) => form === "broken") ?? {};
+function observedIn(scenario: Scenario, run: StoredRun | undefined): string | undefined {
   const failure = run && shownBy(scenario, run)?.failure;
   const verdict = run?.result.verdicts.find(({ checker }) => checker === failure?.checker);
   const anomaly = verdict?.anomalies.find(({ name }) => name === failure?.anomaly);
-  return paragraph("Observed.", anomaly?.explanation);
+  return anomaly?.explanation;
 }
 
 /** The acknowledged writes that the broken form has lost. */
-function lostIn(shown: readonly Shown[]): string[] {
-  const { run } = shown.find(({ form }) => form === "broken") ?? {};
+function lostIn(run: StoredRun | undefined): string | undefined {
   const lost = run && lostWritesOf(run);
-  if (lost === undefined) return [];
-  const named = lost.writes.slice(0, isVerbose() ? undefined : MOST_LOST).map(assignmentOf);
-  const more = lost.count > named.length ? `, and ${lost.count - named.length} more (see the report)` : "";
+  if (lost === undefined || !isVerbose()) return lost && describeLoss(lost);
   const legend = lost.writes.some(({ key }) => key !== "") ? " (key=value)" : "";
-  return paragraph("Lost.", `${describeLoss(lost)}${legend}: ${named.join(", ")}${more}.`);
+  return `${describeLoss(lost)}${legend}: ${lost.writes.map(assignmentOf).join(", ")}`;
 }
 
 /** Those of the run, and one on each misspelt checker. Some checkers have a verdict only if they fail. */
@@ -234,15 +238,15 @@ function remarksOn({ anomalies }: Scenario, { result }: StoredRun): string[] {
       ? `anomaly: no checker ${name} ran; ${advice}`
       : [];
   });
-  return [...remarksBeside(result), ...typos].map((remark) => printable(remark));
+  return [...remarksBeside(result), ...typos];
 }
 
-function adviceOf({ symptom, remedy }: Scenario): string[] {
-  return [...paragraph("Symptom.", isVerbose() ? symptom : undefined), ...paragraph("Fix.", remedy)];
-}
-
-function paragraph(title: string, text: string | undefined): string[] {
-  return text === undefined ? [] : [`${styleText("bold", title)} ${printable(text)}`];
+/** The report has the whole remedy. */
+function adviceOf({ symptom, remedy }: Scenario): Field[] {
+  return [
+    ["Symptom", isVerbose() ? symptom : undefined],
+    ["Fix", isVerbose() ? remedy : remedy?.split(/(?<=\.) (?=[A-Z])/, 1)[0]],
+  ];
 }
 
 /** What `--json` has of one scenario. */

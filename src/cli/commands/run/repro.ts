@@ -11,6 +11,8 @@ import { mergeScopes } from "../../../../core/scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { ATTACHED } from "../../../attached/backend.ts";
+import { verdictLine } from "../../../campaign/output/layout.ts";
+import type { Text } from "../../../campaign/output/summary.ts";
 import { type Allowance, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import type { Presence } from "../../../findings/presence.ts";
 import type { Question } from "../../../findings/question.ts";
@@ -50,11 +52,11 @@ import {
   warnOfAll,
 } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
+import { printLines } from "../../output/lines.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
 import { Status } from "../../output/status.ts";
-import { printable, verdictLabel } from "../../output/terminal.ts";
-import { printFitted } from "../../output/verdict.ts";
+import { printable } from "../../output/terminal.ts";
 import { context, openProject, project } from "../../project.ts";
 import { printItems } from "../project/list.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
@@ -85,7 +87,7 @@ interface ReproFlags extends TrialFlags, HostFlags, AttachFlags {
 interface Result {
   readonly name: string;
   readonly code: number;
-  readonly lines: readonly string[];
+  readonly lines: readonly Text[];
   readonly json: ReturnType<typeof scenarioJson>;
 }
 
@@ -204,7 +206,7 @@ async function reproduce(name: string, command: Command): Promise<number> {
   let example: Shown | undefined;
   for (const { scenario, plans, changes } of all) {
     const heading = headingLines(scenario, changes);
-    if (!isFolder) printFitted([{ lines: heading }]);
+    if (!isFolder) printLines(heading);
     const shown: Shown[] = [];
     const bugs = { all: all.length, left: all.length - results.length };
     try {
@@ -217,7 +219,7 @@ async function reproduce(name: string, command: Command): Promise<number> {
     }
     for (const { run } of shown) noteFix(scenario, run);
     const forms = formLines(scenario, shown, changes);
-    if (!isFolder) printFitted([{ lines: forms }]);
+    if (!isFolder) printLines(forms);
     results.push({
       name: scenario.name,
       lines: [...heading, ...forms, ""],
@@ -343,22 +345,21 @@ function worstOf(all: readonly { readonly code: number }[]): number {
   return all.some(({ code }) => code === 1) ? 1 : Math.max(...all.map(({ code }) => code));
 }
 
-/** The worst scenario is printed whole, and the others take a line each, as far as there is room. */
+/** The worst scenario is printed whole, and the others take a line each. */
 function printFolder(results: readonly Result[]): void {
   const parts = ["passed", "failed", "could not tell"].flatMap((verb, code) => {
     const { length } = results.filter((each) => each.code === code);
     return length > 0 ? `${length} ${verb}` : [];
   });
-  const label = (code: number): string => verdictLabel((["valid", "invalid"] as const)[code] ?? "unknown");
+  const line = (code: number, text: string): Text =>
+    verdictLine((["valid", "invalid"] as const)[code] ?? "unknown", text);
   const code = worstOf(results);
   const whole = isVerbose() ? results : results.filter((each) => each.code === code).slice(0, 1);
   const others = results.filter((each) => !whole.includes(each));
-  printFitted([
-    ...whole,
-    ...others.map((each) => ({
-      rank: each.code || 3,
-      lines: [`${printable(each.name)}  ${label(each.code)}`],
-    })),
-    { lines: [`${label(code)}  ${counted(results.length, "scenario")}: ${parts.join(", ")}`] },
+  printLines([
+    ...others.toSorted((a, b) => a.code - b.code).map((each) => ["  ", line(each.code, each.name)]),
+    ...(others.length > 0 ? [""] : []),
+    ...whole.flatMap(({ lines }) => lines),
+    line(code, `${counted(results.length, "scenario")}: ${parts.join(", ")}`),
   ]);
 }

@@ -3,6 +3,7 @@
 import { randomInt } from "node:crypto";
 import { Command } from "commander";
 import { exitCode } from "../../../../core/result.ts";
+import { saveCommandOf } from "../../../findings/of-run.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { withDefaults } from "../../../run/resolve.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
@@ -12,13 +13,13 @@ import { addPlanOptions, OF_ONE_RUN } from "../../options/plan-options.ts";
 import { addTrialOptions } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
-import { printResult, runJson } from "../../output/print.ts";
-import { printLines } from "../../output/summary.ts";
+import { type Additions, printResult, runJson } from "../../output/print.ts";
 import { context, project } from "../../project.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { coverageOption, printCoverage } from "./debugging.ts";
 import { addKeepOption, keeperOf } from "./keep.ts";
 import {
+  announceFailure,
   budgetOf,
   crossCheckJson,
   reduceFailure,
@@ -59,20 +60,19 @@ export function runCommand(): Command {
       const input = { ...asked, seed: withDefaults(asked, project()).seed ?? randomInt(1_000_000_000) };
       const keep = keeperOf(command, input);
       await confirmFaults([input], project());
-      const print = (run: StoredRun): void => {
-        const isShrunkNext = willShrink(run, flags);
-        printResult(run, { isExplainedLater: isShrunkNext, isShrunkNext });
-      };
-      const executed = await execute(input, flags.store, print, { shrinks: budgetOf(flags) > 0, keep });
-      if (flags.coverage) printCoverage(executed.coverage, executed.result);
       // A kept cluster would go on changing while the failure is shrunk.
-      const reduced = keep ? {} : await reduceFailure(executed, flags);
+      const isShrunk = (run: StoredRun): boolean => !keep && willShrink(run, flags);
+      const print = (run: StoredRun, additions: Additions = {}): void => {
+        const save = saveCommandOf(additions.shrunk?.run ?? run, flags.store, project());
+        printResult(run, { ...additions, commands: [["Keep", save]] });
+      };
+      const announce = (run: StoredRun): void => (isShrunk(run) ? announceFailure(run) : print(run));
+      const executed = await execute(input, flags.store, announce, { shrinks: budgetOf(flags) > 0, keep });
+      if (flags.coverage) printCoverage(executed.coverage, executed.result);
+      const reduced = isShrunk(executed)
+        ? await reduceFailure(executed, flags, (each) => print(executed, each))
+        : {};
       const { shrunk } = reduced;
-      if (executed.result.validity === "invalid") {
-        const { saveCommandOf } = await import("../../../findings/of-run.ts");
-        const save = saveCommandOf(shrunk ?? executed, flags.store, project());
-        if (save !== undefined) printLines([`  Keep  ${save}`]);
-      }
       await printReport(shrunk ?? executed);
       printJson({ ...runJson(executed), shrunk: shrunk && runJson(shrunk), ...crossCheckJson(reduced) });
       process.exitCode = exitCode(executed.result);

@@ -1,22 +1,21 @@
 /** `faultline shrink`: makes a failing run as small as possible while it still fails in the same way. */
 
 import { dirname } from "node:path";
-import { stdout, uptime } from "node:process";
-import { styleText } from "node:util";
+import { uptime } from "node:process";
 import { Command, Option } from "commander";
 import type { Plan, PlanInput } from "../../../../core/plan.ts";
 import { failuresOf, symptomsAmong } from "../../../../core/result/failure.ts";
 import { exitCode } from "../../../../core/result.ts";
 import { describeCause, describeCrossCheck } from "../../../../reports/explain/cause.ts";
+import { nameOf } from "../../../../reports/explain/name.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { ranked, scriptBlocks } from "../../../campaign/output/half-screen.ts";
+import { type Field, fieldsOf, verdictLine } from "../../../campaign/output/layout.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { admittedPlan } from "../../../run/gate/stored-plan.ts";
 import { holdReports } from "../../../run/held-reports.ts";
 import { quote, storedRunLine } from "../../../run/repeat-line.ts";
 import { RERUN_BUDGET, rerunAndStore } from "../../../run/rerun.ts";
 import type { RunLocation } from "../../../run/run-report.ts";
-import { storedStory } from "../../../run/run-report.ts";
 import { type CrossChecked, crossCheck, isCrossCheckable } from "../../../run/shrinking/cross-check.ts";
 import {
   extent,
@@ -28,19 +27,18 @@ import {
   shrinkAndStore,
   usualShrinkBudget,
 } from "../../../run/shrunk-run.ts";
-import type { StoredRun } from "../../../run/stored-run.ts";
+import type { RunSummary, StoredRun } from "../../../run/stored-run.ts";
 import { callsOf } from "../../../search/shrink/shrinking.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { fromHere } from "../../../store/local-paths.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { deferSignals, hasBeenInterrupted } from "../../interrupt.ts";
 import { AliasOption, allowOption, storeOption, systemOption } from "../../options/options.ts";
+import { printAnswer, printNotice } from "../../output/lines.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
-import { explanationOf, headlineOf, repeatLabel, runJson, scriptOf } from "../../output/print.ts";
+import { type Additions, headlineOf, printResult, runJson, stepsOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
-import { printable } from "../../output/terminal.ts";
-import { indented, printFitted } from "../../output/verdict.ts";
 import { gate, project } from "../../project.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 
@@ -53,15 +51,14 @@ Examples:
 A run of a real cluster is shrunk in the simulator, and the result is confirmed on real nodes.
 If that fails, it is shrunk by running it again. Its budget is real time (default: ${RERUN_BUDGET} seconds).`;
 
-/** The rows of the run's own verdict, and of the line that says how far it has shrunk. */
-const ROWS_BEFORE_SCRIPT = 4;
-
 /** The simulator's share of the budget for a real run. Real runs need the rest. */
 const SIMULATOR_SHARE = 1 / 4;
 
 /** The smallest run of a failure. A failure on real nodes may also have what the simulator has shown. */
 interface Reduced extends Partial<CrossChecked> {
-  readonly shrunk?: StoredRun | undefined;
+  readonly shrunk?: (StoredRun & Partial<Pick<ShrunkRun, "byRoles" | "isCutShort">>) | undefined;
+  /** Such as "25 runs". */
+  readonly effort?: string;
 }
 
 export interface ShrinkFlags {
@@ -100,32 +97,45 @@ export function shrinkCommand(): Command {
       await confirmFaults([plan], project());
       holdReports();
       const reduced: Reduced = isDeterministic(plan)
-        ? { shrunk: await shrinkAndKeep(plan, flags, { report: directory.file("report") }) }
+        ? await shrinkAndKeep(plan, flags, { report: directory.file("report") })
         : await shrinkReal(plan, directory, flags);
       const { shrunk } = reduced;
-      if (shrunk !== undefined) await printReport(shrunk);
+      const { fields = [], ...additions } = additionsOf(reduced);
+      if (shrunk === undefined) {
+        const why = reduced.effort ? `: it did not fail again in ${reduced.effort}` : "";
+        printAnswer({ verdict: verdictLine("unknown", `Not shrunk${why}`), fields });
+      } else {
+        printResult(shrunk, { ...additions, fields, commands: [["Further", furtherShrinking(shrunk)]] });
+        await printReport(shrunk);
+      }
       printJson({ ...(shrunk ? runJson(shrunk) : { validity: "unknown" }), ...crossCheckJson(reduced) });
       process.exitCode = exitCode(shrunk?.result ?? { validity: "unknown", vacuous: false });
     });
 }
 
-export function willShrink(found: Pick<StoredRun, "plan" | "result">, flags: ShrinkFlags): boolean {
-  return isShrinkable(found) && budgetOf(flags) > 0;
+/** Whether `reduceFailure` is going to search. A script is not shrunk, since its author has chosen its size. */
+export function willShrink(
+  { plan, result }: Pick<StoredRun, "plan" | "result">,
+  flags: ShrinkFlags,
+): boolean {
+  const isReal =
+    isCrossCheckable(plan, project()) && result.validity === "invalid" && plan.script === undefined;
+  return (isReal || isShrinkable({ plan, result })) && budgetOf(flags) > 0;
 }
 
-/** Shrinks what `executed` found, if it is a simulated failure, the budget allows it and it is not a script already. */
-export async function shrinkFailure(found: StoredRun, flags: ShrinkFlags): Promise<StoredRun | undefined> {
-  if (!willShrink(found, flags)) return undefined;
-  return (await hasBeenInterrupted()) ? undefined : shrinkAndKeep(found.plan, flags, found, found);
+/** Shrinking takes a while, so the violation is named at once. Its headline will be that of the shrunk run. */
+export function announceFailure(run: RunSummary): void {
+  const name = nameOf({ signature: run.result.summary, headline: headlineOf(run) });
+  printNotice(`progress: shrinking a violation (${name}) of ${dirname(run.report)}`);
 }
 
-/** Shrinks a plan, runs what is left with everything kept, and prints it. A signal ends the search, as the budget does. */
+/** Shrinks a plan, and runs what is left with everything kept. A signal ends the search, as the budget does. */
 async function shrinkAndKeep(
   plan: Plan,
   flags: ShrinkFlags,
   original: RunLocation,
   failed?: StoredRun,
-): Promise<StoredRun> {
+): Promise<Reduced> {
   const budget = budgetOf(flags, [plan]);
   const status = new Status();
   const { signal } = deferSignals();
@@ -135,29 +145,38 @@ async function shrinkAndKeep(
     { store: flags.store, budget, isUsual: flags.shrinkBudget === undefined, original, failed, signal },
     (best, spent, limit) => status.update(() => shrinkingLine(best, spent, limit)),
   ).finally(() => status.clear());
-  printShrunk(shrunk, {}, failed === undefined);
-  return shrunk;
+  return { shrunk, effort: counted(shrunk.runs, "run") };
 }
 
 export function shrinkingLine(best: Plan, cpuSeconds: number, budget: number): string {
-  return `shrinking the failing run  ${cpuSeconds.toFixed(0)} of ${budget} CPU-seconds  smallest so far: ${extent(best)}`;
+  return `shrinking, ${cpuSeconds.toFixed(0)} of ${budget} CPU-seconds: ${extent(best)}`;
 }
 
-/** Like `shrinkFailure`, for a failure on any backend. The shrunk run is on the same backend. */
-export async function reduceFailure(found: StoredRun, flags: ShrinkFlags): Promise<Reduced> {
+/** Shrinks a failure on any backend. The shrunk run is on the same backend. If that ends in an error, `print` still gets the failure. */
+export async function reduceFailure(
+  found: StoredRun,
+  flags: ShrinkFlags,
+  print: (additions: Additions) => void,
+): Promise<Reduced> {
   const { plan, result } = found;
-  if (!isCrossCheckable(plan, project())) return { shrunk: await shrinkFailure(found, flags) };
-  const budget = budgetOf(flags, [plan]);
-  const isWanted = result.validity === "invalid" && plan.script === undefined && budget > 0;
-  if (!isWanted || (await hasBeenInterrupted())) return {};
-  return shrinkInSimulator({ ...found, failures: symptomsAmong(failuresOf(result)) }, flags.store, budget);
+  let reduced: Reduced = {};
+  try {
+    if (await hasBeenInterrupted()) return reduced;
+    const real = { ...found, failures: symptomsAmong(failuresOf(result)) };
+    reduced = await (isDeterministic(plan)
+      ? shrinkAndKeep(plan, flags, found, found)
+      : shrinkInSimulator(real, flags.store, budgetOf(flags, [plan])));
+    return reduced;
+  } finally {
+    print(additionsOf(reduced));
+  }
 }
 
 export function crossCheckJson({ crossCheck: outcome, simulated }: Reduced): object {
   return { crossCheck: outcome, simulated: simulated && runJson(simulated) };
 }
 
-/** Prints where each run took place. No real run starts after the `deadline`, which is an uptime. */
+/** No real run starts after the `deadline`, which is an uptime. */
 async function shrinkInSimulator(
   real: Parameters<typeof crossCheck>[0],
   store: string,
@@ -169,32 +188,16 @@ async function shrinkInSimulator(
     ...{ project: project(), store, budget, signal: deferSignals().signal },
     whyNoRealRun: () => (uptime() < deadline ? undefined : "the budget is used up; raise --budget"),
     progress: (best, spent, limit) => status.update(() => shrinkingLine(best, spent, limit)),
-    onShrunk(run) {
-      status.clear();
-      printRun(
-        withNames(run, real.directory),
-        `${counted(run.runs, "simulated run")}, ${run.cpuSeconds.toFixed(1)} CPU-seconds`,
-      );
-    },
+    onShrunk: () => status.clear(),
   }).finally(() => status.clear());
-  const { confirmed } = checked;
-  const where = confirmed
-    ? [
-        ...(checked.crossCheck.isUnderLoad && isVerbose() ? scriptOf(confirmed) : []),
-        `report: ${confirmed.report}`,
-        `${repeatLabel(confirmed.plan)}: ${confirmed.repeat}`,
-      ]
-    : [];
-  for (const line of [describeCrossCheck(checked.crossCheck), ...indented(where)])
-    stdout.write(`${printable(line)}\n`);
-  return { ...checked, shrunk: confirmed };
+  return { ...checked, shrunk: checked.confirmed };
 }
 
 async function shrinkReal(plan: Plan, directory: RunDirectory, flags: ShrinkFlags): Promise<Reduced> {
   const budget = seconds("--shrink-budget", flags.shrinkBudget) ?? RERUN_BUDGET;
   const result = directory.result();
   if (result?.validity !== "invalid" || budget === 0 || !isCrossCheckable(plan, project()))
-    return { shrunk: await rerun(plan, directory, flags.store, budget) };
+    return rerun(plan, directory, flags.store, budget);
   const deadline = uptime() + budget;
   const real = { plan, directory, failures: symptomsAmong(failuresOf(result)) };
   const reduced = await shrinkInSimulator(real, flags.store, budget * SIMULATOR_SHARE, deadline);
@@ -203,16 +206,11 @@ async function shrinkReal(plan: Plan, directory: RunDirectory, flags: ShrinkFlag
   // Too little time for reruns is a usage error only if nothing has been shrunk.
   const isSpent = reduced.simulated !== undefined && left < 2 * plan.duration;
   if (reduced.shrunk || isSpent || (await hasBeenInterrupted())) return reduced;
-  return { ...reduced, shrunk: await rerun(plan, directory, flags.store, left) };
+  return { ...reduced, ...(await rerun(plan, directory, flags.store, left)) };
 }
 
-/** Shrinks a run of a real cluster by real runs, and prints it. Undefined if it did not fail again. */
-async function rerun(
-  plan: Plan,
-  directory: RunDirectory,
-  store: string,
-  budget: number,
-): Promise<StoredRun | undefined> {
+/** Shrinks a run of a real cluster by real runs. There is no shrunk run if it did not fail again. */
+async function rerun(plan: Plan, directory: RunDirectory, store: string, budget: number): Promise<Reduced> {
   const status = new Status();
   const found = await rerunAndStore(
     plan,
@@ -220,74 +218,34 @@ async function rerun(
     project(),
     { store, budget, cutoff: deferSignals() },
     (tried, spent) =>
-      status.update(
-        () => `shrinking the failing run  ${spent.toFixed(0)} of ${budget} seconds  trying ${extent(tried)}`,
-      ),
+      status.update(() => `shrinking, ${spent.toFixed(0)} of ${budget} seconds: trying ${extent(tried)}`),
   ).finally(() => status.clear());
-  const effort = `${counted(found.runs, "run")}, ${found.seconds.toFixed(0)} seconds`;
-  if (found.shrunk !== undefined) printRun(withNames(found.shrunk, directory), effort);
-  else stdout.write(`${styleText(["yellow", "bold"], "Not shrunk")}: it did not fail again in ${effort}\n`);
-  return found.shrunk;
+  return { shrunk: found.shrunk, effort: counted(found.runs, "run") };
 }
 
-/** A real failure may show another symptom in each run, and its shrunk run then has to connect the two names. */
-function withNames<Shrunk extends StoredRun>(
-  shrunk: Shrunk,
-  original: RunDirectory | undefined,
-): Shrunk & Pick<ShrunkRun, "names"> {
-  const [before, after] = [original, shrunk.directory].map(
-    (each) => each && storedStory(each.path, project(), {})?.title,
-  );
-  return { ...shrunk, names: before && after && before !== after ? [before, after] : undefined };
+function additionsOf({ shrunk, effort, crossCheck: outcome, simulated }: Reduced): Additions {
+  const cause = (shrunk?.result.cause ?? simulated?.result.cause) || undefined;
+  const reached = shrunk?.plan.script === undefined ? "no further than" : "to";
+  const fields: Field[] = [
+    ...fieldsOf("Cause", cause && shrunk ? describeCause(cause, isVerbose()) : []),
+    ["Shrunk", shrunk && `${reached} ${extent(shrunk.plan)}${effort ? ` in ${effort}` : ""}`],
+    ["Backend", outcome && describeCrossCheck(outcome)],
+    ["Simulated", simulated?.report],
+  ];
+  return { shrunk: shrunk && { run: shrunk, steps: stepsOf(shrunk) }, fields };
 }
 
-/** A campaign explains the findings of a service at its end. Only `shrink` itself `offersMore` shrinking. */
-export function printShrunk(shrunk: ShrunkRun, later: Later = {}, offersMore = false): void {
-  const { plan, directory, runs, isCutShort, cpuSeconds } = shrunk;
-  printRun(shrunk, `${runs} runs, ${cpuSeconds.toFixed(1)} CPU-seconds`, later);
-  if (!offersMore && !isVerbose()) return;
-  if (callsOf(plan) <= SHOWN_CALLS && !(isCutShort && plan.services)) return;
+/** The command that goes on with a script which is still long. */
+function furtherShrinking({
+  plan,
+  directory,
+  isCutShort,
+}: NonNullable<Reduced["shrunk"]>): string | undefined {
+  if (!isDeterministic(plan) || (callsOf(plan) <= SHOWN_CALLS && !(isCutShort && plan.services)))
+    return undefined;
   const store = dirname(dirname(directory.path));
   const where = store === "store" ? "" : ` --store ${quote(store)}`;
-  const command = storedRunLine(
-    `shrink ${quote(directory.path)} --budget 10m${where}`,
-    plan,
-    directory,
-    project(),
-  );
-  stdout.write(`  to shrink it further: ${command}\n`);
-}
-
-/** What a campaign prints later with its findings: a service's account, or also the headline and the commands. */
-interface Later {
-  readonly isExplainedLater?: boolean;
-  readonly isReviewed?: boolean;
-}
-
-function printRun(
-  shrunk: StoredRun & Pick<ShrunkRun, "failure" | "names">,
-  effort: string,
-  { isExplainedLater, isReviewed }: Later = {},
-): void {
-  const { plan, result, failure, report, repeat } = shrunk;
-  const name = isVerbose() ? `: ${printable(`${failure.anomaly} (${failure.checker})`)}` : "";
-  const reached = plan.script === undefined ? "no further than" : "to";
-  stdout.write(`${styleText("bold", "Shrunk")} ${reached} ${extent(plan)} in ${effort}${name}\n`);
-  if (shrunk.names !== undefined) {
-    const [before, after] = shrunk.names.map((each) => printable(each));
-    stdout.write(`  This smaller run shows "${after}" in place of "${before}".\n`);
-  }
-  if (isReviewed && !isVerbose()) return;
-  const headlines = new Set([headlineOf(shrunk), ...(isVerbose() ? [result.summary] : [])]);
-  const explanation = explanationOf(shrunk);
-  if (explanation !== undefined && isExplainedLater) return;
-  const causes = result.cause ? describeCause(result.cause, isVerbose()).map(printable) : [];
-  const steps = explanation ?? [...scriptBlocks(scriptOf(shrunk), "  "), ...ranked(1, indented(causes))];
-  const heading = { lines: indented([...headlines].map(printable)) };
-  const ending = {
-    lines: indented([`report: ${report}`, `${repeatLabel(plan)}: ${styleText("bold", repeat)}`]),
-  };
-  printFitted(isReviewed ? steps : [heading, ...steps, ending], ROWS_BEFORE_SCRIPT);
+  return storedRunLine(`shrink ${quote(directory.path)} --budget 10m${where}`, plan, directory, project());
 }
 
 /** Throws UsageError. */

@@ -1,6 +1,5 @@
 /** `faultline check FILE`: checks a history, from a run of Faultline or from elsewhere. */
 
-import { stdout } from "node:process";
 import { Command } from "commander";
 import type { Verdict } from "../../../../core/checker.ts";
 import { withFaultNames } from "../../../../core/history/formats/jepsen-faults.ts";
@@ -9,7 +8,7 @@ import { exitCode } from "../../../../core/result.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
 import { declareSecret } from "../../../../core/secrets/declared.ts";
 import { storyOfHistory } from "../../../../reports/explain/story.ts";
-import { withoutStated } from "../../../../reports/scope/words.ts";
+import { fieldLines } from "../../../campaign/output/layout.ts";
 import { type Case, caseOf, prepared } from "../../../check/case.ts";
 import { type HistoryInput, openHistory } from "../../../check/input.ts";
 import { historyPage, requireOtherFile, writePage } from "../../../check/page.ts";
@@ -19,11 +18,10 @@ import { bestEffort } from "../../../run/best-effort.ts";
 import { runReport, storedStory } from "../../../run/run-report.ts";
 import { guardingHeap, settle } from "../../heap-guard.ts";
 import { requestOf, withCheckFlags } from "../../options/history-flags.ts";
+import { printChecked, printVerdicts } from "../../output/checked.ts";
+import { printLines } from "../../output/lines.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions, notePage, pageFile } from "../../output/page.ts";
-import { printHeadline, printVerdicts } from "../../output/print.ts";
-import { omissionsText } from "../../output/scope.ts";
-import { printable } from "../../output/terminal.ts";
 import { project } from "../../project.ts";
 
 const EXAMPLES = `
@@ -59,24 +57,19 @@ async function check(path: string, asked: Flags): Promise<void> {
   if (report !== undefined) requireOtherFile(report, "--page", input.name);
   if (typeof flags.json === "string") requireOtherFile(flags.json, "--json", input.name);
   const given = asTask("reading the history", () => caseOf(input, flags));
-  const print = (lines: readonly string[]): void => {
-    if (flags.json !== true) for (const line of lines) stdout.write(`${printable(line)}\n`);
-  };
-  print(given.about);
+  const isPrinted = flags.json !== true;
+  if (isPrinted) printLines(given.about);
   for (const secret of input.run?.masks()?.texts ?? []) declareSecret(secret);
   const checked = await asTask("checking the history", () => checkCase(given, limitsOf(flags), flags));
   const { validity, verdicts, scope, hints } = checked;
   printJson({ validity, about: [...given.about, ...hints], verdicts, scope });
   const { vacuous = false, outOfMemory, cutShort } = given.run?.result ?? {};
   const isVacuous = vacuous || (outOfMemory ?? cutShort) !== undefined;
-  if (flags.json !== true) printVerdicts({ ...checked, vacuous: isVacuous });
-  const unstated = { ...scope, ...withoutStated(scope, verdicts.map(({ reason }) => reason).join("\n")) };
-  if (flags.json !== true && validity !== "invalid") stdout.write(omissionsText(unstated));
-  settle(exitCode({ validity, vacuous: isVacuous }));
-  const headline =
-    flags.json !== true && validity === "invalid" ? headlineOf(input, given, verdicts) : undefined;
-  if (headline !== undefined) printHeadline(headline);
-  print(hints);
+  const answer = { ...checked, vacuous: isVacuous };
+  if (isPrinted) printVerdicts(answer);
+  settle(exitCode(answer));
+  if (isPrinted)
+    printChecked(answer, validity === "invalid" ? headlineOf(input, given, verdicts) : undefined, hints);
   if (report === undefined) return;
   await asTask("writing the report", () =>
     bestEffort("the report", async () => {
@@ -86,7 +79,7 @@ async function check(path: string, asked: Flags): Promise<void> {
         : await historyPage(path, given, checked, flags);
       writePage(report, page, "--page", input.name);
       notePage(report);
-      print([`report: ${report}`]);
+      if (isPrinted) printLines(fieldLines([["Report", report]]));
     }),
   );
 }

@@ -19,7 +19,7 @@ it.each([
   async (command, own) => {
     writeFileSync(join(home, `${command}.json`), JSON.stringify({ name: "few", base, ...own }));
     const { out } = await call(`${command} ${command}.json --jobs 1 --store ${command}`);
-    const directory = dirname(/^page: (.*)/m.exec(out)?.[1] ?? "");
+    const directory = dirname(/^ {2}Report +(.*)/m.exec(out)?.[1] ?? "");
     expect(latest(command)).toContain(`data-campaign="${relative(command, directory)}"`);
     expect((await call(`report --store ${command}`)).err).toContain(`npx faultline report ${directory}\n`);
   },
@@ -27,7 +27,7 @@ it.each([
 
 it("keeps the fix of a scenario in its report, also when the report is written again", async () => {
   const { code, out } = await call("repro watch-gap --only broken --store fix");
-  const [, fix = "none"] = /^Fix\. ([\w ]+)/m.exec(out) ?? [];
+  const [, fix = "none"] = /^ {2}Fix +([\w ]+)/m.exec(out) ?? [];
   expect([code, latest("fix").includes(fix)]).toEqual([0, true]);
   rmSync(join(home, "fix/latest/report.html"));
   expect((await call("report --store fix")).err).not.toContain("is part of");
