@@ -26,7 +26,7 @@ import { bestEffort } from "./best-effort.ts";
 import { CpuBudget } from "./cpu-budget.ts";
 import { runMasked } from "./masked-run.ts";
 import { notRepeated } from "./repeatability.ts";
-import { type RunLocation, storeCause, storedAt, storedStory } from "./run-report.ts";
+import { type RunLocation, storeCause, storedAt } from "./run-report.ts";
 import { Experiments } from "./shrinking/causes.ts";
 import { shrinkHintsOf } from "./shrinking/hints.ts";
 import { runAndStoreShrunk, type StoredRun } from "./stored-run.ts";
@@ -34,8 +34,6 @@ import { runAndStoreShrunk, type StoredRun } from "./stored-run.ts";
 export interface ShrunkRun extends StoredRun, Pick<Shrunk, "isCutShort" | "byRoles"> {
   /** The failure that it shares with the original run. */
   readonly failure: Failure;
-  /** If the original run showed the failure under another name: both names, that of the original run first. */
-  readonly names?: readonly [string, string] | undefined;
   /** True if nothing could be removed, so that this run only repeats the original run. */
   readonly isUnchanged?: boolean;
   readonly runs: number;
@@ -120,7 +118,7 @@ export async function shrinkAndStore(
   const before = source && plan.services === undefined ? titleIn(source.path, failed) : undefined;
   const after = before && titleIn(stored.directory.path, stored);
   const names = before && after && before !== after ? ([before, after] as const) : undefined;
-  return { ...stored, failure, names, isUnchanged, runs, isCutShort, byRoles, cpuSeconds };
+  return { ...stored, failure, isUnchanged, runs, isCutShort, byRoles, cpuSeconds };
 }
 
 async function search(

@@ -10,6 +10,7 @@ import { describeCause, describeCrossCheck } from "../../../../reports/explain/c
 import { nameOf } from "../../../../reports/explain/name.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { type Field, fieldsOf, verdictLine } from "../../../campaign/output/layout.ts";
+import { span } from "../../../campaign/output/summary.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { admittedPlan } from "../../../run/gate/stored-plan.ts";
 import { holdReports } from "../../../run/held-reports.ts";
@@ -224,15 +225,19 @@ async function rerun(plan: Plan, directory: RunDirectory, store: string, budget:
 }
 
 function additionsOf({ shrunk, effort, crossCheck: outcome, simulated }: Reduced): Additions {
-  const cause = (shrunk?.result.cause ?? simulated?.result.cause) || undefined;
-  const reached = shrunk?.plan.script === undefined ? "no further than" : "to";
   const fields: Field[] = [
-    ...fieldsOf("Cause", cause && shrunk ? describeCause(cause, isVerbose()) : []),
-    ["Shrunk", shrunk && `${reached} ${extent(shrunk.plan)}${effort ? ` in ${effort}` : ""}`],
     ["Backend", outcome && describeCrossCheck(outcome)],
     ["Simulated", simulated?.report],
   ];
-  return { shrunk: shrunk && { run: shrunk, steps: stepsOf(shrunk) }, fields };
+  if (shrunk === undefined) return { fields };
+  const { plan, result } = shrunk;
+  const title = `Shrunk ${plan.script === undefined ? "no further than" : "to"} ${extent(plan)}${effort ? ` in ${effort}` : ""}`;
+  const causes = result.cause ? describeCause(result.cause, isVerbose()) : [];
+  const needs = causes.filter((line) => isVerbose() || !line.startsWith("Does not need"));
+  return {
+    shrunk: { run: shrunk, steps: [span("strong", title), ...stepsOf(shrunk)] },
+    fields: [...fieldsOf("Cause", needs), ...fields],
+  };
 }
 
 /** The command that goes on with a script which is still long. */
