@@ -48,12 +48,7 @@ interface Shrinking {
 export async function shrinkIn(
   session: ReviewSession,
   plan: Plan,
-  {
-    budget = usualShrinkBudget([plan], session.project),
-    ignored,
-    original,
-    failed,
-  }: Shrinking,
+  { budget = usualShrinkBudget([plan], session.project), ignored, original, failed }: Shrinking,
 ): Promise<ShrunkRun> {
   const { project, store, signal } = session;
   const run = await shrinkAndStore(

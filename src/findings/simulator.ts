@@ -260,7 +260,9 @@ export class Simulator {
     // A violation of another name gets a finding of its own, so that this bug's acceptance does not cover it.
     const others = [sighting ?? [], ...attribution.explained.values()].flat().map(under);
     const otherSightings = [...(own.otherSightings ?? []), ...others];
-    const why = sighting ? `a further script fails in another way: ${sighting.violation.summary}` : (problem ?? limit);
+    const why = sighting
+      ? `a further script fails in another way: ${sighting.violation.summary}`
+      : (problem ?? limit);
     return { ...own, otherSightings, ...(why && { state: "unknown", why: own.why ?? why }) };
   }
 

@@ -110,14 +110,6 @@ export async function shrinkAndStore(
   const shared = cause && { ...cause, futures: undefined };
   if (source && isUnchanged) await storeCause(source, cause, undefined, project, original.repeat);
   else if (source) await storeCause(source, shared, ["shrunk", stored.directory], project, original.repeat);
-  const titleIn = (path: string, known?: Run): string | undefined =>
-    storedStory(path, project, known, (run) => {
-      const { result } = run;
-      return result ? { ...run, result: without(ignored({ ...run, result }), result) } : run;
-    })?.title;
-  const before = source && plan.services === undefined ? titleIn(source.path, failed) : undefined;
-  const after = before && titleIn(stored.directory.path, stored);
-  const names = before && after && before !== after ? ([before, after] as const) : undefined;
   return { ...stored, failure, isUnchanged, runs, isCutShort, byRoles, cpuSeconds };
 }
 
