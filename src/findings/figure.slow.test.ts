@@ -7,6 +7,7 @@ import { storedStory } from "../run/run-report.ts";
 import { runAndStore } from "../run/stored-run.ts";
 import { figureOf, storedHeadline } from "./figure.ts";
 import { Pattern } from "./pattern.ts";
+import { withNotes } from "./steps/script-notes.ts";
 
 const store = mkdtempSync(join(tmpdir(), "faultline-figure-"));
 afterAll(() => rmSync(store, { recursive: true }));
@@ -41,6 +42,11 @@ it("gives a finding the headline of its run's report, whichever symptom was seen
   }
 });
 
-it("leaves out a violation that is not the finding's", () => {
-  expect(figureOf(path, [ofRevisions], project).headline).toContain("has revision 1, although 2");
+it("leaves out a violation that is not the finding's, and shows the headline's revisions in the steps", () => {
+  const { headline, notes } = figureOf(path, [ofRevisions], project);
+  expect(headline).toContain("has revision 1, although 2");
+  expect(withNotes(["write", "read"], { ...notes, comments: [] })).toEqual([
+    "write  # returned revision 2",
+    "read  # returned revision 1",
+  ]);
 });

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { projectOf } from "../project/config.ts";
-import { resolveAll } from "./resolve.ts";
 import { reportOmissionsTo } from "./best-effort.ts";
 import { CpuBudget } from "./cpu-budget.ts";
+import { resolveAll } from "./resolve.ts";
 import { runAndStore, storeCallSites } from "./stored-run.ts";
 
 it("does not warn if no time is left for the call sites", async () => {

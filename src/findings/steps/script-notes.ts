@@ -1,5 +1,6 @@
 /** What a script's run adds to its lines: the sides of a partition, the wrong result, and the code that sent that result. */
 
+import { ORDER } from "../../../checkers/etcd/mismatch.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { PlanInput } from "../../../core/plan.ts";
@@ -71,7 +72,12 @@ export function notesOn(story: Story, quotes: readonly Quote[] = quotesOf(story)
   const { output = null } = wrong ?? {};
   const { value = output } = wrong?.f === "read" ? fields(output) : {};
   const shown = JSON.stringify(value);
-  const returned = shown.length > LONGEST_RESULT ? "the wrong result" : shown;
+  // If a revision went back, the headline names both revisions, and the value may be right.
+  const { revision, earlierRevision } = story.anomaly.facts ?? {};
+  const wentBack = story.anomaly.guarantee === ORDER && earlierRevision !== undefined && wrong === reported;
+  const earlier = wentBack ? story.window.against : undefined;
+  const brief = shown.length > LONGEST_RESULT ? "the wrong result" : shown;
+  const returned = wentBack ? `revision ${revision}` : brief;
   const comment = `returned ${returned}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
   // A short script is never cut, and needs no comments that would keep its steps.
   const proof = positions.length > FEW_STEPS ? story.witness.slice(0, MOST_WITNESSES) : [];
@@ -82,6 +88,7 @@ export function notesOn(story: Story, quotes: readonly Quote[] = quotesOf(story)
       .map((span) => [positions.of(span), cutLabel(span.cut, story.scene.nodes)] as const),
     ...proof.map((each) => [positions.of(each), outcomeOf(each)] as const),
     ...(last ? [[positions.of(last), `${outcomeOf(last)}, which shows the failure`] as const] : []),
+    ...(earlier ? [[positions.of(earlier), `returned revision ${earlierRevision}`] as const] : []),
     ...(wrong ? [[positions.of(wrong), comment] as const] : []),
   ];
   // Random load and the final reads make operations that have no step in the script.

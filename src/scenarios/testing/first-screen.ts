@@ -13,7 +13,8 @@ const SCREENS: { readonly [scenario: string]: RegExp } = {
   "deaf-leader": /^Outage.*partition.*can send but not receive/,
   "rejoining-member": /^Outage.*partition.*raising its term.*steps down/,
   "serializable-reads": /^Stale read.*serializable reads locally/,
-  "watch-gap": /^Lost watch event.*skipped revisions (\d+) to \d+.*(reset|kill).*breaks.*resumes at revision \d+ instead of \1/,
+  "watch-gap":
+    /^Lost watch event.*skipped revisions (\d+) to \d+.*(reset|kill).*breaks.*resumes at revision \d+ instead of \1/,
   "watch-off-by-one": /^Lost watch event.*skipped revision (\d+).*kill.*breaks.*instead of \1/,
   "watch-one-shot": /^Lost watch event: a one-shot watch.*fires.*resumes at/,
   "watch-compacted": /^Lost watch event.*reset.*breaks.*is compacted.*without relisting/,
