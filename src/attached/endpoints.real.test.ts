@@ -186,7 +186,11 @@ it("refuses another cluster in the folder that has a finding", async () => {
   const [id] = /F-[\da-f]+/.exec(output) as RegExpExecArray;
 
   const refused = [254, expect.stringContaining(`${id} of another cluster (127.0.0.1:${own})`)];
-  for (const line of [`repro ${id}`, "suite night.json", "hunt --system toy -w register -f none -d 1 --trials 1"])
+  for (const line of [
+    `repro ${id}`,
+    "suite night.json",
+    "hunt --system toy -w register -f none -d 1 --trials 1",
+  ])
     expect(await on(other, line)).toEqual(refused);
   expect((await on(other, "suite night.json --store other"))[0]).toBe(0);
 

@@ -8,6 +8,8 @@ import { lapsedInWords, undecidedSteps } from "./words.ts";
 /** A line without text is not printed. */
 type Line = readonly [label: string, text: string];
 
+export const UNFIT = "no longer fits the code, so the hunt's systematic cases ran instead";
+
 /** What the runs of the bug's own script have shown. */
 export function scriptLines(answer: Answer): Line[] {
   const {
@@ -24,7 +26,9 @@ export function scriptLines(answer: Answer): Line[] {
   const isUndecided = state === "unknown" && newFailure === undefined;
   const fallback = isFallback ? `the bug's ${undecidedSteps(answer)}, so other steps ran` : "";
   const outcome = (): string => {
-    if (state === "gone") return passesInBrief(answer);
+    if (state === "gone" && answer.explored !== undefined) return UNFIT;
+    if (state === "gone")
+      return `passed ${passes} of ${counted(passes, "run")}${lapsedInWords(answer)}; ${before(answer)}`;
     if (isUndecided)
       return needed > 0 ? `passed ${passes} of the ${needed} runs that it needs; ${before(answer)}` : "";
     if (foundIn !== undefined) return passes > 0 ? `passed ${counted(passes, "run")}` : "";
@@ -37,12 +41,6 @@ export function scriptLines(answer: Answer): Line[] {
     ["Script", outcome()],
     ["Warning", fallback],
   ];
-}
-
-function passesInBrief(answer: Answer): string {
-  if (answer.explored !== undefined)
-    return "no longer fits the code, so the hunt's systematic cases ran instead";
-  return `passed ${answer.counted} of ${counted(answer.counted, "run")}${lapsedInWords(answer)}; ${before(answer)}`;
 }
 
 function before({ rate: { failed, runs, commit } }: Answer): string {
@@ -59,7 +57,7 @@ export function huntLines(answer: Answer, isVerbose = false): Line[] {
     foundIn &&
       hunt && [
         "Hunt",
-        `found a violation within ${counted(hunt.cases + hunt.trials, "run")}, so the fix is partial or there is another bug`,
+        `a hunt has found a violation within ${counted(hunt.cases + hunt.trials, "run")}, so the fix is partial or there is another bug`,
       ],
     newFailure && [
       "Changed",
@@ -100,16 +98,6 @@ function ofCleanHunt(hunt: HuntEvidence, isPass: boolean, isVerbose: boolean): L
     ["Warning", hasNamedFaults ? named : ""],
     ["Warning", isPass ? limit : ""],
   ];
-}
-
-/** The same without labels. */
-export function passesSentence(answer: Answer): string {
-  const subject = answer.isFallback ? `the bug's ${undecidedSteps(answer)}; another script` : "the script";
-  return `${subject} ${passesInBrief(answer)}`;
-}
-
-export function huntSentences(answer: Answer): string[] {
-  return huntLines(answer).flatMap(([label, text]) => (text === "" ? [] : `${label}: ${text}`));
 }
 
 /** The fields that `--json` has of the hunt. */

@@ -5,15 +5,17 @@ import { playedFaults } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { ATTACHED } from "../attached/backend.ts";
 import type { Project } from "../project/config.ts";
+import { isDeterministic } from "../registry.ts";
 import { allowFlags, projectFlags, quote, repeatLine } from "../run/repeat-line.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { WHOLE } from "../settings/shard.ts";
 import { planOfStored } from "../store/open-run.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { assumedFor } from "./found-by.ts";
 import { reviewFindings, scopeOf } from "./review.ts";
 import type { ReviewSession } from "./session.ts";
 import { saveCommand } from "./set/save.ts";
-import { withoutSettings } from "./settings.ts";
+import { settingsIn, withoutSettings } from "./settings.ts";
 import { locationOf, Sightings, seenIn } from "./sightings.ts";
 
 /** The command that saves the failure of a run, if it can be saved. */
@@ -31,15 +33,21 @@ function whyUnsavable({ plan, result }: Pick<StoredRun, "plan" | "result">): str
 }
 
 /** Resolves to the ids of the findings that the run shows. A shrunk form takes the run's place. Rejects with UsageError. */
-export async function recordRun(path: string, started: string, session: ReviewSession): Promise<readonly string[]> {
-  const named = RunDirectory.open(path);
-  const { original: from, shrunk: to } = named.related();
-  const related = (own: string): RunDirectory => RunDirectory.open(join(named.location.store, own));
-  const original = read(from ? related(from) : named, session);
-  const small = from ? read(named, session) : to ? read(related(to), session) : undefined;
+export async function recordRun(
+  path: string,
+  started: string,
+  session: ReviewSession,
+): Promise<readonly string[]> {
+  const named = read(RunDirectory.open(path), session);
+  const { location } = named.directory;
+  const { original: from, shrunk: to } = isDeterministic(named.plan) ? named.directory.related() : {};
+  const relative = from ?? to;
+  const other = relative && read(RunDirectory.open(join(location.store, relative)), session);
+  const isPair = other && isDeterministic(other.plan);
+  const [original, small] = !isPair ? [named] : from ? [other, named] : [named, other];
   const { plan } = original;
   // A stored plan spells out every default, so what the user has set is what differs from those.
-  const { seed: _, script: __, ...given } = withoutSettings(plan, {}, session.project);
+  const given = { ...assumedFor(plan).limits, ...settingsIn(withoutSettings(plan, {}, session.project)) };
   const failure = small && failureOf(small.result);
   const shrunk = small && failure && { ...small, failure, isCutShort: false, runs: 0, cpuSeconds: 0 };
   const sightings = new Sightings();
@@ -49,7 +57,11 @@ export async function recordRun(path: string, started: string, session: ReviewSe
   const scope = scopeOf(plan.system, plan.place, given, { started, shard: WHOLE });
   // The author of a script or a schedule may have chosen the most that the system is meant to survive.
   const keepsTimings = (): boolean => playedFaults(plan) !== undefined && !small;
-  const review = await reviewFindings(sightings.all, { ...scope, command: "run", skipsProof: true, keepsTimings }, session);
+  const review = await reviewFindings(
+    sightings.all,
+    { ...scope, command: "run", skipsProof: true, keepsTimings },
+    session,
+  );
   return review.findings.map(({ id }) => id);
 }
 

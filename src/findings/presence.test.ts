@@ -3,7 +3,7 @@ import { HIDDEN_LEADERS } from "../../checkers/effects/unobserved.ts";
 import { History } from "../../core/history/history.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { passesSentence } from "./gone-words.ts";
+import { scriptLines } from "./gone-words.ts";
 import { evidenceOf, presenceAfter, presenceOf, rateOf } from "./presence.ts";
 import { passesNeeded } from "./reproducer.ts";
 import { variationOf } from "./timings.ts";
@@ -67,13 +67,13 @@ it("says that another plan ran, only if the first one has decided nothing", asyn
   const wordsAfter = async (outcome) => {
     const lab = labOf(({ workload }) => (workload === "set" ? "pass" : outcome));
     const presence = await presenceOf([often, rare], lab);
-    return [evidenceInWords(evidenceOf(presence)), passesSentence(presence)];
+    return [evidenceInWords(evidenceOf(presence)), scriptLines(presence).join()];
   };
   expect(await wordsAfter("vacuous")).toEqual([
     expect.stringMatching(
       /^its shortest steps decide nothing any more \(.*fault.*\), .* 0 of \d+ runs fail; .*2 of 20/,
     ),
-    expect.stringMatching(/^the bug's shortest steps decide nothing any more \(.*fault.*\); .* 2 of 20$/),
+    expect.stringMatching(/2 of 20,Warning,the bug's shortest steps decide nothing any more \(.*fault.*\)/),
   ]);
   expect((await wordsAfter("pass")).join(" ")).not.toContain("shortest");
 });

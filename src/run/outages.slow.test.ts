@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import { exitCode } from "../../core/result.ts";
-import { passesSentence } from "../findings/gone-words.ts";
+import { scriptLines } from "../findings/gone-words.ts";
 import { presenceOf } from "../findings/presence.ts";
 import { builtins } from "../registry.ts";
 import { runInMemory } from "./stored-run.ts";
@@ -64,5 +64,5 @@ it.each([
     isTimeUp: () => true,
   });
   expect(presence.state).toBe(state);
-  if (state === "gone") expect(passesSentence(presence)).toContain("for step 3 of the script");
+  if (state === "gone") expect(scriptLines(presence).join()).toContain("for step 3 of the script");
 });

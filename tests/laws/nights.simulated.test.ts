@@ -345,19 +345,24 @@ it("known holds only in its own matrix, and the night prints the line that anoth
     await night("invalid", { name: "quick" });
     const sets = { name: "sets", base: { workload: "set" }, known };
     await night("invalid", sets);
-    const [, line] = /add to quick: known: (\[.*?\])/.exec(await night("invalid", sets, { name: "quick" })) ?? [];
+    const [, line] =
+      /add to quick: known: (\[.*?\])/.exec(await night("invalid", sets, { name: "quick" })) ?? [];
     await night("valid", sets, { name: "quick", known: JSON.parse(line) });
   }));
 
 it("a failed run fails later nights only once it is saved, and until it is retired", () =>
   NightlyProject.open(async (project) => {
-    const night = async (verdict: Verdict) => expectVerdict(await project.night("whole", { first: LUCKY }), verdict);
+    const night = async (verdict: Verdict) =>
+      expectVerdict(await project.night("whole", { first: LUCKY }), verdict);
     const bug = { bugs: { counter: 2, set: 0 }, isRare: true };
     project.writeCode(bug);
     project.writeSuite({ matrices: [{ name: "m" }] });
     await project.command(`run --workload counter --faults none --duration 1 --seed ${LUCKY}`, 0);
     await project.command("save latest", 254);
-    const { out } = await project.command(`run --workload counter --faults none --duration 1 --seed ${UNLUCKY}`, 1);
+    const { out } = await project.command(
+      `run --workload counter --faults none --duration 1 --seed ${UNLUCKY}`,
+      1,
+    );
     await night("valid");
     const [, line] = /npx faultline (save .*)/.exec(out) ?? [];
     const [id] = /F-\w+/.exec((await project.command(line, 0)).out) ?? [];

@@ -17,7 +17,8 @@ const RECORD = {
 };
 
 function givenBy(cells, { base = {}, assignments = [], ...fields } = {}) {
-  return scriptSettings({ ...RECORD, ...fields }, { suite: { base }, file: "suite.yaml", cells, assignments }).given;
+  return scriptSettings({ ...RECORD, ...fields }, { suite: { base }, file: "suite.yaml", cells, assignments })
+    .given;
 }
 
 it.each([
@@ -30,8 +31,18 @@ it.each([
   ["a hunt and a test have set it", [cell("other", CACHE)], { suite: undefined, by: "hunt" }, true],
   ["base changes it", [cell("other", NO_CACHE)], { base: { "kv.cache": false } }, false],
   ["--set changes it", [cell("other", NO_CACHE)], { assignments: ["kv.cache=false"] }, false],
-  ["base changes it, but not for one test", [cell("a", NO_CACHE), cell("b", CACHE)], { base: NO_CACHE }, true],
-  ["only another suite has it", [cell("own", NO_CACHE)], { suite: { file: "package.json", cell: "own" } }, undefined],
+  [
+    "base changes it, but not for one test",
+    [cell("a", NO_CACHE), cell("b", CACHE)],
+    { base: NO_CACHE },
+    true,
+  ],
+  [
+    "only another suite has it",
+    [cell("own", NO_CACHE)],
+    { suite: { file: "package.json", cell: "own" } },
+    undefined,
+  ],
 ])("the option that a script was seen with, if %s", (_, cells, rest, cache) => {
   expect(givenBy(cells, rest).kv?.cache).toBe(cache);
 });
@@ -43,10 +54,14 @@ it.each([
   ["expects a failure of another workload", { bug: "lag", workload: "set" }, ["set: lost"], undefined],
   ["plants another bug", { bug: "other" }, [], undefined],
 ])("the planted bug of a script, if only another test %s", (_, settings, known, bug) => {
-  for (const own of [[cell("own")], []]) expect(givenBy([...own, cell("two", settings, known)]).bug).toBe(bug);
+  for (const own of [[cell("own")], []])
+    expect(givenBy([...own, cell("two", settings, known)]).bug).toBe(bug);
 });
 
 it("a script on real nodes runs where the tests of its backend run", () => {
   const ssh = { hosts: ["a"] };
-  expect(givenBy([cell("renamed", { place: "ssh", ssh })], { backend: "ssh" })).toMatchObject({ place: "ssh", ssh });
+  expect(givenBy([cell("renamed", { place: "ssh", ssh })], { backend: "ssh" })).toMatchObject({
+    place: "ssh",
+    ssh,
+  });
 });

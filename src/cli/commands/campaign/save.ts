@@ -38,7 +38,10 @@ export function saveCommand(): Command {
       if (runs.some(Boolean)) await openProject(command);
       const ids = names.filter((_, i) => runs[i] === undefined);
       for (const run of runs)
-        if (run !== undefined) ids.push(...(await recordRun(run, new Date().toISOString(), { ...reproSession(command), notify() {} })));
+        if (run !== undefined)
+          ids.push(
+            ...(await recordRun(run, new Date().toISOString(), { ...reproSession(command), notify() {} })),
+          );
       const saved = saveBugs(ids, store);
       if (saved.length === 0) printLines([`${store} has no bug that is not saved`]);
       for (const { id, headline, file } of saved)

@@ -8,7 +8,7 @@ import { remarksBeside } from "../../../../reports/scope/words.ts";
 import { answerLines, type Field, fieldsOf, indented, verdictLine } from "../../../campaign/output/layout.ts";
 import { span, type Text } from "../../../campaign/output/summary.ts";
 import type { Answer } from "../../../findings/gone.ts";
-import { huntJson, huntSentences, passesSentence } from "../../../findings/gone-words.ts";
+import { huntJson, huntLines, UNFIT } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import { setFlags } from "../../../run/repeat-line.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
@@ -107,14 +107,14 @@ export function formLines(scenario: Scenario, shown: readonly Shown[], changes: 
 /** The outcome of a form in one line. */
 function wordsOf(scenario: Scenario, shown: Shown): string {
   const { form, answer } = shown;
-  if (answer?.foundIn || answer?.newFailure) return huntSentences(answer)[0] as string;
-  return answer?.explored === undefined ? outcomeInWords(scenario, form, shown) : passesSentence(answer);
+  if (answer?.foundIn || answer?.newFailure) return huntLines(answer)[0]?.[1] ?? "";
+  return answer?.explored === undefined ? outcomeInWords(scenario, form, shown) : `the script ${UNFIT}`;
 }
 
 /** The rest of what the hunt has shown. */
 function huntFields({ answer }: Shown): Field[] {
   const isInWords = answer?.newFailure !== undefined || answer?.foundIn !== undefined;
-  return fieldsOf("Hunt", answer ? huntSentences(answer).slice(isInWords ? 1 : 0) : []);
+  return answer ? huntLines(answer, isVerbose()).slice(isInWords ? 1 : 0) : [];
 }
 
 /** The steps that a hunt has found are new to the user. */
