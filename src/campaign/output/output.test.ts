@@ -60,7 +60,7 @@ it("gives a new kind of campaign its page, JUnit file and summary", async () => 
     /^## INVALID · Rolling a die: the highest roll is 7\n.*2 rolls.*\| 3 \|\n\| 7 \|/s,
   );
   expect(terminal(summaryOf(outcome))).toMatch(
-    /^INVALID {2}the highest roll is 7\n {2}2 rolls\n.*Rolls.*3.*7/s,
+    /^Rolls.*3.*7.*\n2 rolls\n\nINVALID {2}The highest roll is 7$/s,
   );
 });
 

@@ -12,7 +12,11 @@ it("fits any table of words into 100 columns, and loses no word", async () => {
       const rows = all.map((cells) => [...cells.map((words) => words.join(" ")), "1.10 s", "2.60 s"]);
       const lines = tableLines({ title: "", from: "terminal", columns, rows }).map(plain);
       expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(100);
-      const shown = lines.slice(2).join(" ").trim().split(/ +/);
+      const shown = lines
+        .slice(lines[0].endsWith("change") ? 1 : 2)
+        .join(" ")
+        .trim()
+        .split(/ +/);
       expect(shown.sort()).toEqual(rows.flat().join(" ").split(" ").sort());
       expect(lines.filter((line) => line.endsWith("2.60 s"))).toHaveLength(rows.length);
     }),

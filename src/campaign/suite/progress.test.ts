@@ -13,7 +13,7 @@ function progressOf(matrices, { accepted = [], change = (cell) => cell, earlier 
     cells,
     accepted,
     ({ id, state, text }) => lines.push(`${id} ${state}: ${text}`),
-    (run, [{ failure }]) => (run === "too large" ? undefined : `headline of ${failure.anomaly} in ${run}`),
+    (run, [{ failure }]) => (run === "too large" ? undefined : `${failure.anomaly} in ${run}: its headline`),
   );
   for (const each of earlier) progress.absorb(each);
   progress.start();
@@ -32,7 +32,10 @@ it("reports each cell once: at its last trial, at its first failure, or when the
   const { progress, lines } = progressOf(["a", "b", "c", "d"].map((name) => ({ name, seeds: 2 })));
   for (const each of [trial("a", 0), failing("b", 0), trial("c", 0), trial("a", 1), trial("b", 1)])
     progress.absorb(each);
-  expect(lines).toEqual(["b invalid: 3 was lost", "a valid:     2 runs     1,200 operations       4 faults"]);
+  expect(lines).toEqual([
+    "b invalid: Lost, with seed 0",
+    "a valid:     2 runs     1,200 operations       4 faults",
+  ]);
   expect(progress.cells(() => undefined)).toEqual({ total: 4, done: 2, running: [] });
   progress.stop();
   expect(lines.slice(2)).toEqual(["c valid:     1 run        600 operations       2 faults"]);
@@ -99,11 +102,11 @@ function stored(cell: string, run: string, failures = [LOST]) {
   return { ...failing(cell, 0), run, failures, seen };
 }
 
-it("gives the headline of the failure that is not known, or its summary if the run cannot be read", () => {
+it("names the failure that is not known as its headline does, if the run can be read", () => {
   const { progress, lines } = progressOf([{ name: "a", known: ["set: lost"] }, { name: "b" }]);
   progress.absorb(stored("a", "r", [LOST, { ...LOST, anomaly: "stale" }]));
   progress.absorb(stored("b", "too large"));
-  expect(lines).toEqual(["a invalid: headline of stale in r", "b invalid: 3 was lost"]);
+  expect(lines).toEqual(["a invalid: stale in r, with seed 0", "b invalid: Lost, with seed 0"]);
 });
 
 it("waits for the trial that stores a failure, if a later seed fails sooner", () => {
@@ -112,7 +115,7 @@ it("waits for the trial that stores a failure, if a later seed fails sooner", ()
     void progress.follow(cells[0], pending, () => 0);
   progress.absorb(failing("a", 1));
   progress.absorb(stored("a", "r"));
-  expect(lines).toEqual(["a invalid: headline of lost in r"]);
+  expect(lines).toEqual(["a invalid: lost in r, with seed 0"]);
 });
 
 it("reports a cell again if the review fails it after its runs have passed", () => {

@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
+import { plain } from "../../campaign/output/table.ts";
 import { SightingLines } from "./sightings.ts";
 
 it.each([
@@ -10,7 +11,7 @@ it.each([
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const words: unknown[] = [];
-  const lines = new SightingLines((line) => words.push(line.split(" ")[0]));
+  const lines = new SightingLines((line) => words.push(plain(line).split(" ")[0]));
   const sighting = { kind: "sighted", signatures: ["a"], report: undefined, seconds } as const;
   lines.show({ ...sighting, state: "unconfirmed" });
   vi.advanceTimersByTime(1_000 * seconds);

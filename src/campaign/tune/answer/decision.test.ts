@@ -26,9 +26,10 @@ function concluded(fields, values, more = (_plan, _seed) => ({})) {
   return conclude(study, measured);
 }
 
-const lines = (conclusion): string[] =>
-  terminalLines(summaryOfTuning(conclusion), { isVerbose: false, isRemote: false }).map(plain);
+const lines = (conclusion, isVerbose = false): string[] =>
+  terminalLines(summaryOfTuning(conclusion), { isVerbose }).map(plain);
 const printed = (...given: Parameters<typeof concluded>): string => lines(concluded(...given)).join("\n");
+const whole = (...given: Parameters<typeof concluded>): string => lines(concluded(...given), true).join("\n");
 
 const [goal, limits] = ["outage", { outage: 2 }];
 const vary = { timeout: ["2s", "500ms", "1s"] };
@@ -102,7 +103,7 @@ it("does not take a limit above 0 for a limit of 0", () => {
 
 it("counts the runs that ended too late to be compared", () => {
   const text = lines({ ...concluded({ vary, goal }, [3, 1, 5]), spareRuns: 2 }).join("\n");
-  expect(text).toContain("122 runs (120 compared, all valid)");
+  expect(text).toContain("122 simulated (120 compared, all valid)");
 });
 
 describe("a study of a condition", () => {
@@ -151,12 +152,10 @@ it("gives the choice in the server's own terms", () => {
     [1, 3],
     withServer,
   );
-  expect(ofRaft).toMatch(
-    /Run raftkv with an election timeout of 1.5 s \(electionTicks=30\)\.\n.*raftkv \d+\.\d+/s,
-  );
+  expect(ofRaft).toMatch(/Use +an election timeout of 1.5 s; in tests, add --set raftkv.electionTicks=30$/m);
   const base = { system: etcd.name, place: "docker", "etcd.image": "etcd:v3.5.17" };
-  expect(printed({ goal, base, vary: { "etcd.electionMs": [1500, 3000] } }, [1, 3], withServer)).toMatch(
-    /Run etcd with --election-timeout=1500\.\n.*etcd 3\.5\.17/s,
+  expect(whole({ goal, base, vary: { "etcd.electionMs": [1500, 3000] } }, [1, 3], withServer)).toMatch(
+    /Run etcd with --election-timeout=1500\.\n.*etcd 3\.5\.17.*Use +--election-timeout=1500; in tests/s,
   );
 });
 
@@ -171,9 +170,9 @@ it("shows the outage of each fault, two groups of runs, and how rare a missed ev
       seconds,
     })),
   });
-  const text = printed({ goal, base, vary: { nodes: [3, 5] } }, [[1, 1, 1, 4], 9], outages);
+  const text = whole({ goal, base, vary: { nodes: [3, 5] } }, [[1, 1, 1, 4], 9], outages);
   expect(text).toMatch(
-    /of a follower at 1 s +of the leader at 4 s\n +nodes=3 +0.03 s \(0.03 s\) +1.5 s \(2.5 s\)/,
+    /of a follower at 1 s +Kill of the leader at 4 s\n +nodes=3 +0.03 s \(0.03 s\) +1.5 s \(2.5 s\)/,
   );
   expect(text).toContain("the outage after the kill of the leader has a median of 1.5 s (longest: 2.5 s)");
   expect(text).toContain("two groups: the mean outage is about 1 s in 30 runs and about 4 s in 10 runs");
@@ -190,7 +189,10 @@ it("fits a table of many metrics into 100 columns, with counts beside the rates"
     "watch-errors",
   ];
   const all = lines(concluded({ goal, metrics, vary }, [3, 1, 5]));
-  const table = all.slice(all.indexOf("Configurations"));
+  const table = all.slice(
+    0,
+    all.findLastIndex((line) => line === ""),
+  );
   expect(Math.max(...table.map(widthOf))).toBeLessThanOrEqual(100);
   expect(table.filter((line) => line.startsWith("  500ms")).join()).toMatch(
     /best +1 s +40 in 40 runs \(1\/h\).*, {2}500ms .*40 in 40 million events +40$/,
@@ -254,18 +256,18 @@ describe("configurations with different guarantees", () => {
 
   it("says what serializable reads give up, although their runs were valid", () => {
     const reads = { "workloadOptions.consistency": ["linearizable", "serializable"] };
-    const text = printed({ goal, base: { workload: "register" }, vary: reads }, [3, 1], (plan) => ({
+    const text = whole({ goal, base: { workload: "register" }, vary: reads }, [3, 1], (plan) => ({
       ...checking(() => [linearizable, durability])(plan),
       ...declared(plan),
     }));
-    expect(text).toContain("Checked: durability.");
+    expect(text).toMatch(/Checked +durability\./);
     expect(text).toContain("consistency=serializable gives up linearizability");
     expect(text).not.toContain("consistency=linearizable gives up");
   });
 
   it("says nothing of a loss that the base gives to every configuration", () => {
     const base = { workload: "register", "raftkv.readMode": "lease" };
-    const text = printed({ ...two, base }, [3, 1], (plan) => ({
+    const text = whole({ ...two, base }, [3, 1], (plan) => ({
       ...checking(() => [linearizable])(plan),
       ...declared(plan),
     }));
@@ -273,13 +275,13 @@ describe("configurations with different guarantees", () => {
   });
 
   it("lists as checked only what every configuration was checked for", () => {
-    const text = printed(
+    const text = whole(
       two,
       [3, 1],
       checking(({ timeout }) => (timeout === 1 ? [linearizable, durability] : [durability])),
     );
     expect(text).toContain("timeout=2 was not checked for linearizability");
-    expect(text).toContain("Checked: durability.");
+    expect(text).toMatch(/Checked +durability\./);
   });
 
   it("names the level that each configuration was checked for", () => {
@@ -287,9 +289,9 @@ describe("configurations with different guarantees", () => {
       durability,
       { what: "list-append", guarantees: [timeout === 1 ? "serializability" : "read committed"] },
     ];
-    const text = printed(two, [3, 1], checking(level));
+    const text = whole(two, [3, 1], checking(level));
     expect(text).toContain("timeout=2 was checked for read committed in place of serializability");
-    expect(text).toContain("Checked: durability.");
+    expect(text).toMatch(/Checked +durability\./);
   });
 });
 
