@@ -13,6 +13,8 @@ export interface ListColumn {
   readonly isPicture?: boolean | undefined;
   /** A minor column is hidden on a phone. */
   readonly isMinor?: boolean | undefined;
+  /** On a phone, the cells of the first column have no title unless this is set. */
+  readonly needsTitle?: boolean | undefined;
   /** If the page has only some of the rows, a server sorts them: the address that does, and the present order. */
   readonly sorting?: { readonly href: string; readonly order: "ascending" | "descending" | undefined };
 }
@@ -49,7 +51,7 @@ interface List {
 }
 
 const MOST_UNFILTERED_ROWS = 10;
-/** A table with more columns does not fit a phone. There, each row becomes a block whose values have their own titles. */
+/** A table with more columns does not fit a phone, and a long text counts as one more. There, each row becomes a block whose values have their own titles. */
 const MOST_NARROW_COLUMNS = 3;
 /** A text of more characters gets a wide cell, in which a line may break anywhere. */
 const LONG_TEXT = 40;
@@ -57,7 +59,11 @@ const LONG_TEXT = 40;
 export function list(own: List): Html {
   const { name, rows, states = [] } = own;
   const columns = own.columns.map((each) => (typeof each === "string" ? { title: each } : each));
-  const isStacked = columns.filter(({ isMinor }) => !isMinor).length > MOST_NARROW_COLUMNS;
+  const hasLongText = rows.some(({ cells }) =>
+    columns.some((column, i) => !column.isMinor && isLong(column, cells[i])),
+  );
+  const isStacked =
+    columns.filter(({ isMinor }) => !isMinor).length + Number(hasLongText) > MOST_NARROW_COLUMNS;
   const opens = rows.some(({ details }) => details !== undefined);
   const heads = columns.map((column) => {
     const { title, isPicture, sorting } = column;
@@ -118,9 +124,8 @@ function rowGroup(row: ListRow, columns: readonly ListColumn[], states: readonly
       : html`<button type="button" class="opener" aria-expanded="false" aria-label="Details of ${cells.map(textIn).find(Boolean)}"></button>`;
   const shown = columns.map((column, i) => {
     const cell = cells[i];
-    const isLong = !column.isPicture && !column.isNumeric && textIn(cell).length > LONG_TEXT;
     const value = isValued(cell) ? html` data-value="${cell.value}"` : undefined;
-    return html`<td${attribute("data-title", i > 0 ? column.title : "")}${attribute("class", classesOf(column, isLong))}${value}>${i === 0 ? opener : undefined}${contentOf(cell)}</td>`;
+    return html`<td${attribute("data-title", i > 0 || column.needsTitle ? column.title : "")}${attribute("class", classesOf(column, isLong(column, cell)))}${value}>${i === 0 ? opener : undefined}${contentOf(cell)}</td>`;
   });
   const attributes = [
     attribute("id", id),
@@ -131,8 +136,12 @@ function rowGroup(row: ListRow, columns: readonly ListColumn[], states: readonly
   return html`<tbody${attributes}><tr>${shown}</tr>${opener && html`<tr class="more"><td colspan="${columns.length}"><div>${details}</div></td></tr>`}</tbody>\n`;
 }
 
-function classesOf({ isNumeric, isMinor, isPicture }: ListColumn, isLong = false): string {
-  return [isNumeric && "num", isMinor && "minor", isPicture && "drawn", isLong && "long"]
+function isLong({ isPicture, isNumeric }: ListColumn, cell: ListCell): boolean {
+  return !isPicture && !isNumeric && textIn(cell).length > LONG_TEXT;
+}
+
+function classesOf({ isNumeric, isMinor, isPicture }: ListColumn, isWide = false): string {
+  return [isNumeric && "num", isMinor && "minor", isPicture && "drawn", isWide && "long"]
     .filter(Boolean)
     .join(" ");
 }

@@ -78,7 +78,7 @@ span.fault{white-space:nowrap;margin-right:.4rem}
 .anomalies{overflow-wrap:anywhere}.anomalies>li{margin:.5rem 0}
 .cell{--tone:var(--line);display:inline-block;width:1.4rem;border-radius:4px;background:var(--tone);color:var(--panel);text-align:center;font:700 .8rem/1.4rem var(--mono)}.cell::before{content:attr(data-sign)}
 .cell.valid{--tone:var(--valid)}.cell.invalid{--tone:var(--invalid)}.cell.unknown{--tone:var(--unknown)}.cell:not(.valid,.invalid,.unknown){color:var(--muted)}
-td.text{min-width:16rem}
+@media (width>640px){td.text{min-width:16rem}}
 @media (max-width:1000px){.evidence{display:block}.steps{margin-top:.5rem}}
 .muted,.needs-store{color:var(--muted)}
 code,pre,.mono{font:13px/1.45 var(--mono)}
@@ -94,6 +94,7 @@ table{border-collapse:collapse;width:100%}
 th,td{text-align:left;vertical-align:top;padding:.35rem .6rem .35rem 0;border-bottom:1px solid var(--rule)}
 th{font-weight:500;color:var(--muted);font-size:.82rem}
 td.num,th.num{text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}
+@media (width<=640px){th.num{white-space:normal}td.text{overflow-wrap:anywhere}}
 td.value{overflow-wrap:anywhere;min-width:10rem;max-width:24rem}
 .explained{font-size:.82rem;font-variant-numeric:tabular-nums}
 .explained div{padding-left:1em;text-indent:-1em}

@@ -1,5 +1,5 @@
 /** What all pages share, in a real browser: their lists, folds and links, and that everybody can read them. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -10,6 +10,7 @@ import { sidesOf } from "../../src/etcd/differential/sides.ts";
 import { folder } from "../../src/project/testing/folder.ts";
 import { builtins } from "../../src/registry.ts";
 import { startServer } from "../../src/serve/server.ts";
+import { CONTAINERS, copyOf } from "../../tests/stored/testing/copy.ts";
 import { htmlDocument } from "../html/document.ts";
 import { lasting } from "../html/format.ts";
 import { card, folds, heading, mark } from "../html/frame.ts";
@@ -19,6 +20,7 @@ import { styleSheet } from "../html/style.ts";
 import { forFrame, renderPack } from "./pack.ts";
 import { flawsOf } from "./testing/accessibility.ts";
 import { launchBrowser } from "./testing/browser.ts";
+import { followLinks } from "./testing/links.ts";
 
 const { home, cli } = folder();
 let browser: Browser;
@@ -169,6 +171,7 @@ describe("every kind of page", () => {
   const kill = { ...small, faultSchedule: [{ at: 1, fault: "kill", target: "leaders" }] };
   const matrices = [
     { name: "reads", base: stale, seeds: 1 },
+    { name: "slow reads", base: { ...stale, timeout: 2 }, seeds: 1 },
     { name: "kills", base: kill, seeds: 1 },
   ];
   const study = {
@@ -230,7 +233,14 @@ describe("every kind of page", () => {
     await expectReadable(await open("preflight.html"));
   });
 
-  it.each(["/", "/findings/", "/runs/", "/hunts/", "/suites/", "/tunings/"])(
+  it("is readable in light and dark mode, and on a phone: a run in containers", async () => {
+    cpSync(copyOf(CONTAINERS.store), join(home, "store"), { recursive: true });
+    const page = await open(`/runs/${CONTAINERS.run}/report.html`);
+    await page.locator("#matches:not(:empty)").waitFor({ state: "attached" });
+    await expectReadable(page);
+  });
+
+  it.each(["/", `/runs/${CONTAINERS.run}/`, "/findings/", "/runs/", "/hunts/", "/suites/", "/tunings/"])(
     "is readable in serve: %s",
     async (path) => expectReadable(await open(path)),
   );
@@ -240,12 +250,54 @@ describe("every kind of page", () => {
   it.each(["a file", "serve"])("leads from a night's failed tests to the report, in %s", async (where) => {
     const page = await open(where === "serve" ? served("suites/red") : "night.html");
     const rows = page.locator(".opener:visible");
+    expect(await rows.count()).toBe(3);
+    await page.getByRole("button", { name: "Failed 2" }).press("Enter");
     expect(await rows.count()).toBe(2);
-    await page.getByRole("button", { name: "Failed 1" }).press("Enter");
-    expect(await rows.count()).toBe(1);
     await page.locator(".finding h2 a").press("Enter");
     await page.waitForURL(/report\.html/);
     expect(await page.locator("h1").textContent()).toContain("Stale read");
+  });
+
+  const campaigns = [
+    ["suite red", "suites/red"],
+    ["study ticks", "tunings/ticks"],
+    ["hunt raftkv", "hunts/raftkv"],
+  ];
+
+  it.each(campaigns)(
+    "has no dead link in the files of the %s, nor when they are packed",
+    async (name, shelf) => {
+      const page = await open(`store${served(shelf)}index.html`);
+      const start = page.url();
+      const stored = await followLinks(page);
+      const reports = [...stored.pages].filter(([address]) => address.endsWith("report.html"));
+      expect(reports.length).toBeGreaterThan(0);
+      expect(reports.map(([, { links }]) => links.get(name))).toEqual(reports.map(() => start));
+
+      await cli(`report store/${shelf} --page sent.html`);
+      const packed = await followLinks(await open("sent.html"));
+      expect([stored.dead, packed.dead]).toEqual([[], []]);
+      const titles = ({ pages }) => new Set(pages.values().map(({ title }) => title));
+      expect(titles(packed)).toEqual(titles(stored));
+    },
+  );
+
+  it("has no dead link in serve, where each run names its campaign and leads back to it", async () => {
+    const { pages, dead } = await followLinks(await open("/"));
+    expect(dead).toEqual([]);
+    expect([...pages.keys()]).toContainEqual(expect.stringContaining("/compare?"));
+    for (const [name] of campaigns) {
+      const runs = [...pages].filter(
+        ([address, { links }]) => /-seed[\d-]+\/$/.test(address) && links.has(name),
+      );
+      expect(runs.length, name).toBeGreaterThan(0);
+      for (const [address, { links }] of runs) {
+        const back = pages.get(`${address}report.html`).links.get(name);
+        expect(pages.get(back).title).toBe(pages.get(links.get(name)).title);
+      }
+    }
+    const titles = [...pages.values()].map(({ title }) => title).join("\n");
+    for (const part of ["slow reads, seed", "electionTicks=15, seed"]) expect(titles).toContain(part);
   });
 
   it("saves the figures of a study from serve", async () => {

@@ -70,8 +70,12 @@ export const COLUMNS: readonly RunColumn[] = [
   {
     name: "result",
     title: "Result",
-    textOf: (run) => `${resultOf(run)} ${remarksOn(run)}`,
-    cellOf: (run) => [resultOf(run), remarksOn(run) && html` <span class="muted">(${remarksOn(run)})</span>`],
+    textOf: (run) => [resultOf(run), ...run.findings, run.bug].join(" "),
+    cellOf: (run) => [
+      resultOf(run),
+      run.findings.map((id) => html` <code class="whole-words">${id}</code>`),
+      run.bug && html` <span class="muted">(planted bug ${shortened(run.bug, 60)})</span>`,
+    ],
   },
   {
     name: "system",
@@ -152,10 +156,6 @@ export function runList({ rows, query, compared }: RunSearch): Html {
       ],
     })),
   });
-}
-
-function remarksOn({ findings, bug }: RunRow): string {
-  return [...findings, ...(bug ? [`planted bug ${shortened(bug, 60)}`] : [])].join(", ");
 }
 
 /** All passes say much the same, so they take one word. */

@@ -204,7 +204,10 @@ function estimates(plot: Estimates): Spec[] {
     runs.map(({ at, label }) => ({ name, colour, x: at, label })),
   );
   const groups = plot.rows.flatMap(({ name, groups = [] }) =>
-    groups.map(({ at, label }) => ({ name, x: at, label })),
+    // The labels of two groups point away from each other, so that they cannot collide.
+    groups
+      .toSorted((a, b) => a.at - b.at)
+      .map(({ at, label }, i) => ({ name, x: at, label, align: i === 0 ? "right" : "left" })),
   );
   const x = quantity("x", plot.x, [...measured, ...rows.map(({ high }) => Math.min(high, reach))]);
   const axis = { labelLimit: 140, labelColor: "var(--ink)", labelPadding: 10, grid: true };
@@ -223,7 +226,7 @@ function estimates(plot: Estimates): Spec[] {
     },
     {
       data: { values: groups },
-      mark: { type: "text", dy: -16 },
+      mark: { type: "text", dy: -16, align: { expr: "datum.align" } },
       encoding: { x, y, text: { field: "label" } },
     },
     {

@@ -72,8 +72,14 @@ export async function tableCard(table: Table): Promise<(linkTo: LinkTo) => Html>
   const drawn = await barsOf(table);
   const withBar = <T>(items: readonly T[], bar: T): readonly T[] =>
     bars && drawn.length > 0 ? items.toSpliced(bars.after + 1, 0, bar) : items;
+  // A configuration may be only a value, such as "15", of the setting that the title names.
+  const needsTitle = table.rows.some(({ colour }) => colour);
   const columns = withBar<ListColumn>(
-    table.columns.map((column) => ({ title: titleOf(column), isNumeric: typeof column !== "string" })),
+    table.columns.map((column) => ({
+      title: titleOf(column),
+      isNumeric: typeof column !== "string",
+      needsTitle,
+    })),
     { title: "with its confidence interval", isPicture: true, isMinor: true },
   );
   return (linkTo) => {

@@ -57,7 +57,7 @@ aside dl{display:grid;grid-template-columns:fit-content(45%) minmax(0,1fr);gap:.
 #tooltip{position:fixed;z-index:5;max-width:min(26rem,95vw);background:var(--ink);color:var(--page);padding:.25rem .5rem;border-radius:4px;font:12px/1.4 var(--mono);overflow-wrap:anywhere;white-space:pre-line;pointer-events:none}
 @media (max-width:900px){#viewer.whole{grid-template:"toolbar" "axis" "aside" "panels"/minmax(0,1fr)}
 #viewer aside{border-left:0;border-top:1px solid var(--line)}#viewer #selection{height:19rem}
-#drawn{order:1;flex-basis:100%}.moments{order:1;flex:1 0 100%;flex-wrap:nowrap;overflow-x:auto}.moments button{flex:none}}
-@media (max-width:640px){#viewer{--labels:64px}.zoom>span{display:none}#search{flex-grow:1;margin-left:.6rem}.panel{padding-inline:.5rem}.line{grid-template-columns:3.7rem 4.5rem minmax(0,1fr);gap:.4rem;font-size:11px}}
+#drawn{order:1;flex-basis:100%}.moments{order:1}}
+@media (max-width:640px){#viewer{--labels:72px}.zoom>span{display:none}#search{flex-grow:1;margin-left:.6rem}.panel{padding-inline:.5rem}.line{grid-template-columns:3.7rem 4.5rem minmax(0,1fr);gap:.4rem;font-size:11px}}
 @media print{#viewer.whole{display:block}#viewer :is(.toolbar,.head,#events){display:none}#viewer [role=tabpanel]:not(#events){display:block;min-height:0}.panel>h2{position:static;margin-top:1rem}#viewer aside>div{max-height:none}}
 `;

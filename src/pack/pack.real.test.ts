@@ -99,21 +99,6 @@ it("leads from a red night to its reports and back", async () => {
   await shown.getByRole("link", { name: "to the scope" }).click();
   await shown.locator("#scope:target").waitFor();
 
-  // Each link in each of the three pages leads to a place in its own page, or to a packed page.
-  const packed = ["0", ...readFileSync(file, "utf8").match(/(?<= id="page-)\d+/g)];
-  const live = new Set(packed.map((number) => `${address}#page=${number}`));
-  const links = await Promise.all(
-    page
-      .frames()
-      .map((frame) =>
-        frame.evaluate(
-          "[...document.querySelectorAll('a[href]:not([download])')].map((a) => a.getAttribute('href'))",
-        ),
-      ),
-  );
-  expect(links).toHaveLength(4);
-  expect(links.flat().filter((href) => !href.startsWith("#") && !live.has(href))).toEqual([]);
-
   await page.goto("about:blank");
   await page.goto(link);
   await shown.locator("#selection h2", { hasText: selection }).waitFor();

@@ -8,7 +8,7 @@ import { compare } from "../compare/stored.ts";
 
 export async function comparisonDocument(store: string, a: RunRow, b: RunRow): Promise<string> {
   const found = compare(join(store, a.path), join(store, b.path));
-  const link = (run: RunRow) => ({ text: `${nameOfRun(run)}, ${run.began}`, path: run.href });
+  const link = (run: RunRow) => ({ text: `${nameOfRun(run)}, ${run.state}, ${run.began}`, path: run.href });
   const swapped = { text: "Swap A and B", path: queryAddress("/compare", { a: b.path, b: a.path }) };
   const summary = await pageOfComparison(
     found,

@@ -28,6 +28,7 @@ export const DOWNLOADS: readonly string[] = [
   "emulators",
   "etcd35",
   "etcdnew",
+  "firefox",
   "gallery",
   "gopath",
   "managers",

@@ -4,6 +4,7 @@ import type { Page } from "playwright-core";
 import { afterAll, expect, it } from "vitest";
 import { flawsOf } from "../../../../reports/pages/testing/accessibility.ts";
 import { labelsOn, launchBrowser, overlapsAmong } from "../../../../reports/pages/testing/browser.ts";
+import { plotFigure } from "../../../../reports/study/plots.ts";
 import { comparison } from "../../../compare/comparison.ts";
 import { pageOfComparison } from "../../../compare/output.ts";
 import { compareTunings, scopeOfTunings } from "../../../compare/tunings.ts";
@@ -62,6 +63,18 @@ it.each([
   const labels = await labelsOn(page);
   expect(overlapsAmong(labels)).toEqual([]);
   expect(labels.filter(({ top, bottom }) => bottom - top < 10)).toEqual([]);
+});
+
+it("keeps the labels of two close groups apart", async () => {
+  const groups = [1, 1.1].map((at) => ({ at, label: "12 runs" }));
+  const row = { name: "a", colour: "red", value: 1, low: 1, high: 2, runs: [{ at: 9, label: "" }], groups };
+  const plot = await plotFigure(
+    { kind: "estimates", title: "", caption: "", x: { title: "s" }, rows: [row] },
+    560,
+  );
+  const page = await browser.newPage();
+  await page.setContent(plot.text);
+  expect(overlapsAmong(await labelsOn(page))).toEqual([]);
 });
 
 it("sorts by keyboard, and saves a CSV file in which a name is no formula", async () => {
