@@ -902,6 +902,16 @@ it.each([
   expect(target).toBe(isLinked ? pathToFileURL(join(folder, "store/suites/n/1/index.html")).href : "");
 });
 
+it("finds a write as the first screen prints it, and the operations of a node", async () => {
+  const { page } = await open(
+    synthetic(20, (i) => `v${i}`),
+    "assignments",
+  );
+  expect(await found(page, "v1=v1")).toHaveLength(1);
+  expect(await found(page, "v1=v2")).toHaveLength(0);
+  expect(await found(page, "n3")).toHaveLength(4);
+});
+
 it("shows a run whose tester died", async () => {
   const base = synthetic(50, (i) => `v${i}`);
   const { page, trouble } = await open({ ...base, result: undefined, torn: true }, "torn");
