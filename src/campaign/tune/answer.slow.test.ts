@@ -78,7 +78,7 @@ describe("a CPU limit that never throttled", () => {
   it("is enough", () => {
     const text = printedAfter("its cpu-slow had no effect", 0);
     expect(text).toMatch(
-      /Cannot tell for real nodes. In the simulator, use cpuLimit=500m.*To test the choice.*never throttled.*--place docker/s,
+      /Cannot tell for real nodes. In the simulator, use cpuLimit=500m.*Use +--set .*never throttled.*--place docker/s,
     );
     expect(text).not.toMatch(/processes|takes no time|Not tested/);
   });
@@ -173,7 +173,7 @@ it("recommends twins, prints the ratio of the table's figures, and does not prai
     })),
   );
   expect(briefly(conclusion)).toMatch(
-    /Use c1 or c2.*c0 +worse: 29.7× the best +30 s.*c1 +best +1.01 s.*c2 +best/s,
+    /c0 +worse: 29.7× the best +30 s.*c1 +best +1.01 s.*c2 +best.*Use c1 or c2/s,
   );
   expect(briefly(conclusion) + conclusion.answer).not.toMatch(/Undecided|is better/);
 });

@@ -94,7 +94,7 @@ it("names the overrides in every output, and in the flags that apply the choice"
   const others = [renderPage(summary, String), renderMarkdown(summary), renderJUnit(summary)];
   for (const output of [terminal, ...others, JSON.stringify(conclusion)])
     expect(output.replaceAll("\\", "")).toContain("Every run had --set raftkv.electionTicks=50.");
-  expect(terminal).toMatch(/To test the choice .* --set raftkv.electionTicks=50/);
+  expect(terminal).toMatch(/Use +--set raftkv.electionTicks=50/);
 });
 
 it("says what it will do, and explains the figures of an interrupted study", async () => {
