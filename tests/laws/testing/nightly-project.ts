@@ -229,7 +229,7 @@ export function expectVerdict(outcome: SuiteOutcome, verdict: Verdict): string {
   vi.unstubAllEnvs();
   const junit = readFileSync(join(outcome.directory, "junit.xml"), "utf8");
   const inJUnit = junit.includes("<failure") ? "invalid" : junit.includes("<error") ? "unknown" : "valid";
-  expect([outcome.state, exitCode, printed.split(" ")[0], inJUnit], printed).toEqual([
+  expect([outcome.state, exitCode, /^(?:VALID|INVALID|UNKNOWN)\b/m.exec(printed)?.[0], inJUnit], printed).toEqual([
     verdict,
     EXIT_CODES[verdict],
     verdict.toUpperCase(),
