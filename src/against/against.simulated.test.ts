@@ -127,7 +127,7 @@ it(
     history.commit("Break it", { "app/source.mjs": codec("-1") });
     const run = (line: string) => commandLine.run(line.split(" "), { cwd, env: { TMPDIR } });
     const { out } = await run("suite --jobs 1 --against HEAD~1 --shrink-budget 1");
-    expect(out).toMatch(/^WORSE.* is new.*\n {2}Commit.*\n {2}The working tree/m);
+    expect(out).toMatch(/^WORSE.* is new.*\n {2}Compared +Commit.*\n {2}Compared +The working tree/m);
     expect(out).not.toContain("dirty");
     expect(await run(`accept ${/repro (F-\w+ --store \S+)/.exec(out)?.[1]} --reason later`)).toMatchObject({
       code: 0,

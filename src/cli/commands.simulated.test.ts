@@ -260,7 +260,7 @@ describe("a failing run keeps its report", () => {
   async function endedBy(signal: NodeJS.Signals): Promise<{ status: number | null; page: string }> {
     const command = background(words, home);
     const report = (): string =>
-      join(home, /^INVALID.*?report: (\S+)/ms.exec(command.output())?.[1] ?? "none");
+      join(home, /^found a violation: .* (\S+)$/m.exec(command.output())?.[1] ?? "none");
     await expect.poll(() => existsSync(report()), { interval: 10, timeout: 300_000 }).toBe(true);
     command.kill(signal);
     return { status: (await command.ended).status, page: readFileSync(report(), "utf8") };
@@ -319,7 +319,7 @@ describe("a failure", () => {
     expect(Number(nodes)).toBeLessThanOrEqual(3);
     expect(Number(faults) + Number(operations)).toBeLessThanOrEqual(10);
     const small = [latest("history.jsonl"), latest("result.json")];
-    const line = /Shrunk[\s\S]*repeat: npx faultline (run --plan \S+)/.exec(out)?.[1] as string;
+    const line = /Shrunk[\s\S]*Repeat +npx faultline (run --plan \S+)/.exec(out)?.[1] as string;
     expect(faultline([...line.split(" "), "--shrink-budget", "0"]).code).toBe(1);
     expect([latest("history.jsonl"), latest("result.json")]).toEqual(small);
   });
@@ -327,8 +327,7 @@ describe("a failure", () => {
   it("is what a hunt for a planted bug ends with", () => {
     const { code, out } = faultline(["hunt", "txn-sees-own-puts", "--shrink-budget", "5", "--jobs", "1"]);
     expect(code).toBe(1);
-    expect(out).toMatch(/^seed \d+:\nINVALID[\s\S]*violated: .*bank/m);
-    expect(out).toMatch(/Shrunk +to 3 nodes, /m);
+    expect(out).toMatch(/^F-\w+ {2}new in bank .*\n {4}- \{ [\s\S]*^INVALID {2}1 new finding/m);
     expect(JSON.parse(latest("result.json")).contrasts).toMatchObject({ seeds: 20, failing: 20 });
     expect(faultline(["hunt", "vote-twice", "--all"])).toMatchObject({
       code: 254,
@@ -349,7 +348,7 @@ describe("a failure", () => {
     ).toMatchObject({
       code: 0,
       out: expect.stringMatching(
-        /^2 of 2 bugs found\n {2}2 found by most starts \(2 by all\), 2 of them by what clients saw/m,
+        /^2 of 2 bugs found\n {2}Note +2 found by most starts \(2 by all\), 2 of them by what clients saw/m,
       ),
     });
     const { rows, controls } = JSON.parse(readFileSync(file, "utf8"));
@@ -424,7 +423,7 @@ it("sweeps clean seeds and says how many there were", () => {
     faultline(["sweep", "--trials", "6", "-d", "8s", "--rate", "20", "-f", "kill", "--fault-interval", "1s"]),
   ).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/^VALID {2}no violation in 6 runs\n/),
+    out: expect.stringMatching(/^VALID {2}No violation in 6 runs\n/),
   });
   expect(existsSync(join(home, "store"))).toBe(false);
 });

@@ -1,8 +1,7 @@
 /** Settings and names, from the files in which users write them to the output of the commands. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { split } from "shlex";
+import { dirname, join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import { builtinSuites } from "../campaign/suite/builtin.ts";
@@ -57,7 +56,7 @@ it("runs, resumes, compares, packs and serves a suite with any name, and warns o
     .filter((name) => /^\d/.test(name))
     .map((name) => join(home, name));
   expect(readFileSync(join(first, "junit.xml"), "utf8")).toContain('<testsuite name="读/写 &lt;a&gt;"');
-  const pack = split(/npx faultline (report .*)/.exec(out)?.[1] ?? "no command");
+  const pack = ["report", dirname(/Report +(.*)/.exec(out)?.[1] ?? "no page")];
   for (const words of [pack, ["compare", second, second], ["suite", "--resume", second, "--jobs", "1"]])
     expect(await inProcess(words, folder), words.join(" ")).toMatchObject({ code: 0 });
   expect(await follow("/suites/")).toBeGreaterThanOrEqual(4);

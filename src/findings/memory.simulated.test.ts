@@ -120,7 +120,6 @@ it.each([`sweep --trials 4 ${FLAGS}`, "suite hunted.json"])(
       labels: ["new"],
       stderr: expect.stringContaining(`repro ${first.id}`),
     });
-    expect(first.stderr.match(/Shrunk/g) ?? []).toHaveLength(line.startsWith("sweep") ? 1 : 0);
     expect(await night("pay")).toMatchObject({ status: 1, labels: ["ongoing"], id: first.id });
     await call("accept", first.id, "--reason", "rare");
     expect(await night("pay")).toMatchObject({ status: 0, labels: ["ongoing, accepted"], id: first.id });

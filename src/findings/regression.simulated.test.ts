@@ -67,7 +67,8 @@ it("names the commit at which a finding has come back, in every output", async (
   const broken = commit(reads("serializable"));
   const back = await night();
   expect(back).toMatchObject({ result: [1, "regressed"], tracked: [{ id }] });
-  for (const output of back.outputs) expect(output).toMatch(new RegExp(`[Ss]een at commit ${broken}`));
+  for (const output of back.outputs)
+    expect(output).toMatch(new RegExp(`([Ss]een|failed) at commit ${broken}`));
 
   commit(reads("serializable"));
   const { appeared } = back.tracked[0];

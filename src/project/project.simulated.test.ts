@@ -63,7 +63,7 @@ describe("a project", () => {
     });
     expect((await cli("replay")).stdout).toContain("IDENTICAL");
     const again = await cli(`${repeatOf(found.stdout)} --shrink-budget 0`);
-    expect(/^INVALID(.*)/.exec(again.stdout)[1]).toBe(/^Shrunk.*\n(.*)/m.exec(found.stdout)[1]);
+    expect(/^INVALID(.*)/m.exec(again.stdout)[1]).toBe(/^INVALID(.*)/m.exec(found.stdout)[1]);
   });
 
   it("is swept, tuned and put into suites by worker threads", async () => {
@@ -75,7 +75,7 @@ describe("a project", () => {
     );
     expect(await cli("suite s.yaml --jobs 1 --shrink-budget 0")).toMatchObject({
       status: 1,
-      stdout: expect.stringMatching(/Stale read.*\b1 run in/s),
+      stdout: expect.stringMatching(/new in m: quorum.bug=true {2}Stale read/),
     });
     writeFileSync(
       join(home, "t.yaml"),
@@ -93,7 +93,7 @@ describe("a project", () => {
     const { home, cli } = folder();
     cpSync(join(root, "examples"), home, { recursive: true });
     expect((await cli("run -d 10s -s 1 -f suspend --verbose")).stdout).toMatch(
-      /valid +mostly-up[\s\S]*faults: suspend x/,
+      /valid +mostly-up[\s\S]*Faults +suspend x/,
     );
     const { status, stdout } = await cli("run --system raftkv -w tally -d 5s -s 1 -f none --verbose");
     expect({ status, checked: stdout.includes("mostly-up") }).toEqual({ status: 0, checked: false });

@@ -18,5 +18,5 @@ it.each([
   [`-d 3s -f compact --system etcd ${AROUND_BUGS}`, "VALID"],
 ])("rights with %s is %s", async (flags, verdict) => {
   const { stdout } = await faultline(`${RUN} ${flags}`.split(" "), folder);
-  expect(stdout).toMatch(new RegExp(`^${verdict} .*authorization`, "s"));
+  expect(stdout).toMatch(new RegExp(`^${verdict} .*authorization`, "ms"));
 });

@@ -108,7 +108,7 @@ describe("a stored run", () => {
     const [line] = manual.match(/^jq .*probes\.jsonl$/m);
     const seconds = Number(execSync(line, { cwd: folder, encoding: "utf8" }));
     expect(seconds).toBeGreaterThan(1);
-    expect(stdout).toContain(`${seconds.toFixed(1)} s, beginning at`);
+    expect(stdout).toContain(`the longest outage was ${seconds.toFixed(1)} s`);
   });
 
   it("is checked again with its probes, and is not checked without them", async () => {

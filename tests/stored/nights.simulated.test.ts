@@ -77,7 +77,7 @@ describe("the nights of 0.8.0", () => {
     expect(json("new.json").study).toMatchObject({ addsSeeds: true });
     expect(await call("compare store/tunings/rates/2027-01-03-094210 new.json")).toMatchObject({
       status: 2,
-      stdout: expect.stringMatching(/^CANNOT TELL.*measured it in different ways.*11\.4 ms/s),
+      stdout: expect.stringMatching(/11\.4 ms.*^CANNOT TELL.*measured it in different ways/ms),
     });
   });
 });

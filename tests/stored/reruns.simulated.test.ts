@@ -20,7 +20,7 @@ describe("a run directory", () => {
     expect(await call("run -c plan.yaml")).toMatchObject({ status: 0 });
     expect(json("store/latest/plan.json")).toMatchObject(json(`store/${VALID}/plan.json`));
     const { stdout } = await call(`compare store/${VALID} store/latest`);
-    expect(stdout).toMatch(/^((NOT )?WORSE|CANNOT TELL).*latency/s);
+    expect(stdout).toMatch(/latency.*^((NOT )?WORSE|CANNOT TELL)/ms);
   });
 
   it("has a plan that runs again, with the same planted bug", async () => {

@@ -31,7 +31,7 @@ describe("a run directory", () => {
     ["0.1.0", `store/${VALID}`, 0, "raft-invariants", "raft-invariants"],
     ["0.1.0", `store/${INVALID}`, 1, ANOMALY, ANOMALY],
     ["0.1.0", `store/${REAL}`, 0, "logs", "logs"],
-    ["0.2.0/projects/service", "store/deposits/2026-12-27-204941-seed1", 0, /^VALID/, "worker-1"],
+    ["0.2.0/projects/service", "store/deposits/2026-12-27-204941-seed1", 0, /^VALID/m, "worker-1"],
     ...EXPLORED.map(
       ({ release, run }) => [`${release}/projects/till`, run, 1, /race condition/i, "PUT /cash"] as const,
     ),

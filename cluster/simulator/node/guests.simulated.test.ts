@@ -119,7 +119,7 @@ it("runs a YAML system with its client, and shows the stack and the log of a cra
   const { status, stdout } = await command("run", "--seed", "1", "--shrink-budget", "0");
   expect(status).toBe(1);
   expect(stdout).toMatch(
-    /Crash: n1 ended with "TypeError: Cannot read (.*\n)+ +at answer \(server\.cjs:4:\d+\)/,
+    / +at answer \(server\.cjs:4:\d+\)\n(.*\n)+INVALID {2}Crash: n1 ended with "TypeError: Cannot read /,
   );
   expect(stdout).toMatch(/Repeat +npx faultline run .*--system /);
   expect(readFileSync(join(home, "store/latest/members/n1.log"), "utf8")).toMatch(

@@ -21,7 +21,7 @@ async function expectValid({ home }: Folder, line: string, env = {}, before: str
     node: [...before, ...NODE],
   });
   await commands.close();
-  expect([code, out], err).toEqual([0, expect.stringMatching(/^VALID.*linearizability/m)]);
+  expect([code, out], err).toEqual([0, expect.stringMatching(/^VALID.*\n +Checked +linearizability/m)]);
 }
 
 const asUser = process.getuid?.() === 0 ? WEAK : [];

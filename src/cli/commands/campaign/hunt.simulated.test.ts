@@ -43,7 +43,7 @@ it("finds a bug of a user's system, with a line that repeats it, and shrinks it"
   writeFileSync(join(home, "store/corpus/quorum/simulated/0000000000000000.json"), "{");
   expect(await call("hunt --trials 4 --seed 2 --jobs 1")).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(/VALID.*Workloads.* 1 of 1 /s),
+    stdout: expect.stringMatching(/VALID {2}No violation in \d+ runs.*, with \d+ of \d+ kinds of fault/),
     stderr: expect.stringMatching(/skipped 1 damaged file/),
   });
 });

@@ -140,7 +140,7 @@ it("loses no seed and counts none twice when Redis, a worker and the coordinator
   const resumed = await coordinator(here, "sweep", "--resume", campaignIn(here)).ended;
   expect(resumed).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(/^VALID {2}no violation in 20 runs\n/),
+    stdout: expect.stringMatching(/^VALID {2}No violation in 20 runs\n/),
   });
   expect(
     journalIn(here)
@@ -164,7 +164,7 @@ it("resumes a hunt with the very trials that were open, and survives a Redis tha
   await until(() => resumed.output().includes("hunting") && keys().includes("parallel:t0"));
   ask("flushall");
   writeFileSync(join(there, "go"), "");
-  expect((await resumed.ended).stdout).toMatch(/^ +Runs .*\n +8 /m);
+  expect((await resumed.ended).stdout).toMatch(/^ +Runs +8\b/m);
   expect(journalIn(here).filter(({ result }) => result?.cpuSeconds > 0)).toHaveLength(8);
   const numbers = (field: string) =>
     journalIn(here)
@@ -308,7 +308,7 @@ it("runs no plan that a reply names", async () => {
       env: { ...process.env, REDISCLI_AUTH: PASSWORD },
     },
   );
-  expect(await sweep.ended).toMatchObject({ status: 1, stdout: expect.stringContaining("Shrunk") });
+  expect(await sweep.ended).toMatchObject({ status: 1, stdout: expect.stringMatching(/^F-\w+ {2}new /m) });
   expect(JSON.parse(readFileSync(join(here, "store/latest/plan.json"), "utf8")).system).toBe("raftkv");
   expect(existsSync(join(here, "started"))).toBe(false);
 });

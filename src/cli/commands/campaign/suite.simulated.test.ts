@@ -72,7 +72,7 @@ describe("a suite", () => {
     const job = join(home, "job.md");
     const first = suite(["mine.yaml"], { GITHUB_STEP_SUMMARY: job });
     expect(first.status).toBe(1);
-    expect(first.stdout).toMatch(/^INVALID {2}\d new findings?/);
+    expect(first.stdout).toMatch(/^INVALID {2}1 of 5 tests of mine failed.*, with \d new findings?/m);
     expect(first.stderr.match(/^ {2}ok +sound: .* 3 runs /gm)).toHaveLength(4);
     expect(first.stderr.match(/^ {2}FAIL +planted /gm)).toHaveLength(1);
     const [directory] = directories("store") as [string];
@@ -81,7 +81,7 @@ describe("a suite", () => {
     const [finding] = summary.findings;
     expect(finding).toMatchObject({ known: false, cells: ["planted"], suites: 1 });
     expect(existsSync(join(home, finding?.example.run as string, "report.html"))).toBe(true);
-    expect(first.stdout).toContain("to test a fix: npx faultline repro F-");
+    expect(first.stdout).toMatch(/Repeat +npx faultline repro F-/);
     expect(read(directory, "index.html")).toContain('id="findings"');
     expect(read(directory, "junit.xml")).toContain('tests="1" failures="1" errors="0"');
     expect(readFileSync(job, "utf8")).toBe(read(directory, "summary.md"));
@@ -198,7 +198,7 @@ describe("a suite", () => {
     expect(status).toBe(2);
     expect(stdout).toContain("nothing was run");
     expect(stdout).toMatch(/0 runs, .* in 5 tests/);
-    expect(stdout).toMatch(/Not tested: sound: .* and .* \(the time ran out\).*--budget/);
+    expect(stdout).toMatch(/Not tested +sound: .* and .* \(the time ran out\).*--budget/);
     expect(stdout).toMatch(/Resume +npx faultline suite --resume store\/suites\/mine\//);
   });
 

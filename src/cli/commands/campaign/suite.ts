@@ -25,7 +25,7 @@ import { seconds } from "../../../settings/spellings.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
-import { printLines } from "../../output/lines.ts";
+import { printNotice } from "../../output/lines.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
@@ -188,7 +188,8 @@ export function finishSuite(outcome: SuiteOutcome): void {
   printJson(outcome);
   if (outcome.cells.length === 0) stdout.write("this shard has no runs\n");
   else {
-    printLines([""]);
+    // It sets the answer apart from the lines of the tests.
+    printNotice("");
     printSummary(summaryOfSuite(outcome, outcome.resume), outcome);
   }
 }

@@ -12,7 +12,7 @@ const pairs = (...words: string[]) =>
 
 it("passes a clean store, and says which pairs it has tested", async () => {
   const { status, stdout } = await pairs("--faults", "sync-error,power,partition", "--trials", "3");
-  expect(stdout).toMatch(/^VALID.*\n +Runs .* Pairs of faults\n +9 .* 3 of 3$/m);
+  expect(stdout).toMatch(/^VALID.*\n +Runs +9\b.*\n +Reached .*3 of 3 pairs of faults$/m);
   expect(status).toBe(0);
 });
 
@@ -55,6 +55,6 @@ it("takes the faults of regions, and makes every run although their seeds have g
   const regions = ["--set", "regions.nodes=us,us,eu,eu,ap", "--set", "regions.roundTripMs=200"];
   const faults = "region-outage,region-partition,membership,delay";
   const { status, stdout } = await pairs(...regions, "--faults", faults, "--trials", "2");
-  expect(stdout).toMatch(/^VALID {2}no violation in .*\n +Runs .*\n +12 /);
+  expect(stdout).toMatch(/^VALID {2}No violation in .*\n +Runs +12\b/);
   expect(status).toBe(0);
 });

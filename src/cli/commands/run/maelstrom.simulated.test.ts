@@ -71,7 +71,7 @@ it("a failure is shrunk to a script that the correct node passes, and is checked
   expect(found.status).toBe(1);
   expect(found.stderr).not.toContain("warning");
   expect(found.stdout).toMatch(
-    /msgs-per-op +[\d.]+ between servers.*\n {2}stable-latencies +0: \d+ ms, 0.5: \d+ ms, 0.95: [^]*Shrunk +to/,
+    /^Shrunk to[^]*msgs-per-op +[\d.]+ between servers.*\n {2}stable-latencies +0: \d+ ms, 0.5: \d+ ms, 0.95: /m,
   );
   const report = readFileSync(join(home, "store/latest/report.html"), "utf8");
   const { rows } = extracted(report, "viewer-data", 1e8);
@@ -91,7 +91,7 @@ it("a failure is shrunk to a script that the correct node passes, and is checked
     ["run", "-c", "store/latest/plan.json", "--system", `maelstrom:${bin}`],
     home,
   );
-  expect(correct.stdout).toMatch(/^(VALID|UNKNOWN)/);
+  expect(correct.stdout).toMatch(/^(VALID|UNKNOWN)/m);
 });
 
 it("a node that throws is quoted, with its input and its stderr", async () => {
@@ -103,9 +103,9 @@ it("a node that throws is quoted, with its input and its stderr", async () => {
   const { status, stdout } = await test("throws.js", "-w echo --node-count 1 --shrink-budget 0");
   expect(status).toBe(1);
   expect(stdout).toMatch(
-    /^INVALID {2}Node exit: .*\n {2}n0 threw an exception. It logged: TypeError: .* The last message to it was .*"type":"init"/,
+    /n0 threw an exception. It logged: TypeError: .* The last message to it was .*"type":"init"[^]*^INVALID {2}Node exit: /m,
   );
-  expect(stdout).toContain("    about to \\u001b[31mfail\n");
+  expect(stdout).toContain("  about to \\u001b[31mfail\n");
 });
 
 it.each([

@@ -30,7 +30,7 @@ it("heads a failure as repro and its report do, whose failing form is the latest
   expect(await faultline(["check", "store/latest"], home)).toMatchObject({ status: 1 });
   writeFileSync(join(home, "sent.html"), page);
   for (const run of ["store/latest", "sent.html"])
-    expect((await faultline(["replay", run], home)).stdout).toContain(`\ninvalid: ${headline}\n`);
+    expect((await faultline(["replay", run], home)).stdout).toContain(`\nINVALID  ${headline}\n`);
 });
 
 it("replays a run of another system in a project whose own program is not built yet", async () => {

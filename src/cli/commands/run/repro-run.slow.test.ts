@@ -41,7 +41,7 @@ it.each(["latest --store kept", "kept/latest", "kept/latest/plan.json", "sent"])
   async (what) => {
     expect(await call(`repro ${what}`)).toMatchObject({
       code: 1,
-      out: expect.stringMatching(/^IDENTICAL.*\ninvalid: Stale/),
+      out: expect.stringMatching(/^IDENTICAL.*\nINVALID {2}Stale/),
     });
   },
 );

@@ -127,7 +127,7 @@ export function willShrink(
 /** Shrinking takes a while, so the violation is named at once. Its headline will be that of the shrunk run. */
 export function announceFailure(run: RunSummary): void {
   const name = nameOf({ signature: run.result.summary, headline: headlineOf(run) });
-  printNotice(`progress: shrinking a violation (${name}) of ${dirname(run.report)}`);
+  printNotice(["found a violation: ", span("invalid", name), `  ${run.report}`]);
 }
 
 /** Shrinks a plan, and runs what is left with everything kept. A signal ends the search, as the budget does. */

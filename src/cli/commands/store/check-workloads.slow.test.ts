@@ -70,7 +70,7 @@ describe("an exported run", () => {
     const { warning, run, file } = await exported({ script: [write, { f: "read", key: "x", expect: 2 }] });
     expect([run.code, file.code]).toEqual([1, 0]);
     expect(warning).toContain("cannot carry: expectations (invalid)");
-    expect(file.text).toContain("Not checked: expectations (it was invalid in the exported run");
+    expect(file.text).toMatch(/Not checked +expectations \(it was invalid in the exported run/);
   });
 });
 
