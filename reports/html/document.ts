@@ -30,6 +30,7 @@ ${GENERATOR}
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="referrer" content="no-referrer">
 ${refresh === undefined ? undefined : html`<meta http-equiv="refresh" content="${refresh}">`}<title>${title}</title>
+<link rel="icon" href="data:,">
 <style>${new Html(style)}</style>
 <script nonce="report">${new Html(frameScript())}</script>
 </head>
