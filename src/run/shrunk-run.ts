@@ -97,7 +97,7 @@ export async function shrinkAndStore(
   shrinking: Shrinking,
   progress?: Progress,
 ): Promise<ShrunkRun> {
-  const { store, original, failed, ignored = () => [] } = shrinking;
+  const { store, original } = shrinking;
   const spent = cpuClock();
   const found = await search(plan, project, shrinking, progress);
   const { plan: small, failure, runs, isCutShort, byRoles, cause } = found;

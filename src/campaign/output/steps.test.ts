@@ -15,7 +15,7 @@ it("prints all steps of a short script, without the settings of its plan", () =>
 
 it("shortens a script to the last steps that its run reached", () => {
   const lines = shown(withNotes([...SETTINGS, ...steps(40)], { unreached: 20, comments: ["a comment"] }));
-  expect(lines.join("\n")).toMatch(/^- \{ wait: 9 }.*wait: 19 }\n# a comment\n\(29 steps are left out/s);
+  expect(lines.join("\n")).toMatch(/^- \{ wait: 11 }.*wait: 19 }\n# a comment\n\(31 steps are left out/s);
 });
 
 it("keeps the faults of a shortened script, and the steps that have a comment", () => {
@@ -23,6 +23,13 @@ it("keeps the faults of a shortened script, and the steps that have a comment", 
   const lines = shown(
     withNotes(script, { steps: new Map([[script.length - 1, "succeeded"]]), comments: [] }),
   );
-  expect(lines.join("\n")).toMatch(/^.*f: write }.*succeeded\n.*fault: kill.*\n.*heal: all.*\n.*wait: 12 /);
-  expect(lines).toHaveLength(12);
+  expect(lines.join("\n")).toMatch(/^.*f: write }.*succeeded\n.*fault: kill.*\n.*heal: all.*\n.*wait: 14 /);
+  expect(lines).toHaveLength(10);
+});
+
+it("gives up the steps after the wrong result first", () => {
+  const lines = shown([...steps(8), "  - { f: read }  # returned null", ...steps(8)]);
+  expect(lines.slice(0, 9)).toEqual(
+    [...steps(8), "- { f: read }  # returned null"].map((line) => line.trim()),
+  );
 });

@@ -4,28 +4,25 @@ import { MARKS } from "../../../reports/account/text.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { span, type Text } from "./summary.ts";
 
-const MOST_STEPS = 12;
+const MOST_STEPS = 10;
 /** A step in YAML, or in the table of a script at fixed times. */
 const STEP = /^\s*(?:- |[\d.]+ s {2})/;
+const WRONG = / {2}# returned /;
 const DECISIVE = / {2}# |\{ (?:fault|heal): |\bf: (?:start|heal)-| s {2}nemesis /;
 
 /**
- * A script without the settings of its plan. A long one keeps its end, its faults and the steps that have a comment, and
- * gives up the steps that its run did not reach.
+ * A script without the settings of its plan. A long one first gives up the steps after its wrong result, and then its
+ * beginning, except for the faults and the steps that have a comment.
  */
 export function shortScript(script: readonly string[]): Text[] {
   const start = script.findIndex((line) => isStep(line) || line.trimStart().startsWith("# "));
   const lines = start < 0 ? [] : script.slice(start).map((line) => line.replace(/^ {2}(?=[-#])/, ""));
   const steps = [...lines.keys()].filter((i) => isStep(lines[i] as string));
-  const unreached = steps.findIndex((i) => lines[i]?.endsWith(NOT_REACHED));
-  const lesser = steps
-    .slice(0, unreached < 0 ? -1 : Math.max(0, unreached - 1))
-    .filter((i) => !DECISIVE.test(lines[i] as string));
-  return without(
-    lines,
-    [...(unreached < 0 ? [] : steps.slice(unreached).toReversed()), ...lesser],
-    steps.length,
-  );
+  const unreached = steps.find((i) => lines[i]?.endsWith(NOT_REACHED)) ?? Infinity;
+  const reached = steps.filter((i) => i < unreached);
+  const end = reached.findLast((i) => WRONG.test(lines[i] as string)) ?? reached.at(-1) ?? 0;
+  const earlier = steps.filter((i) => i < end && !DECISIVE.test(lines[i] as string));
+  return without(lines, [...steps.filter((i) => i > end).toReversed(), ...earlier], steps.length);
 }
 
 /** The lines of an account, in the colours of their marks. Of the `lesser` lines, the last is the first to go. */

@@ -97,7 +97,7 @@ export function summaryOfSuite(
       headline: briefHeadlineOf(suite),
       fields: [
         ...(isSpeedShown ? trendFields(trend) : []),
-        ...fieldsOf("Warning", caveatsOfNight(suite)),
+        ...fieldsOf("Warning", caveatsOfNight(suite, Infinity, true)),
         ["Keep", unsaved && (unsaved.purpose ? savingFact(unsaved) : span("code", unsaved.command))],
         ["Resume", isUnfinished(suite) ? span("code", resume) : undefined],
       ],
@@ -244,6 +244,7 @@ type Caveat = readonly [string, ...Text[]];
 export function caveatsOfNight(
   { cells, stale, trend, overrides = [] }: SuiteSummary,
   most = Infinity,
+  isBrief = false,
 ): Caveat[] {
   // A night records --attach and --endpoints only as their backend, which the user has not typed.
   const typed = overrides.filter((flag) => flag !== "--place attached");
@@ -252,7 +253,9 @@ export function caveatsOfNight(
     ...(typed.length > 0 ? [span("code", typed.join(" "))] : []),
     trend?.references?.some(({ kind }) => kind === "commit")
       ? ", and so did its reference; if the flags select the code under test, use --save-reference"
-      : ", and the charts of its trends leave out nights with other flags",
+      : isBrief
+        ? ""
+        : ", and the charts of its trends leave out nights with other flags",
   ];
   return [
     ...(stale === undefined ? [] : [staleFact(stale)]),

@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { HALF_SCREEN, rowsOf } from "../../../campaign/output/half-screen.ts";
+import { wrapped } from "../../output/wrap.ts";
 import { inProcess } from "../../testing/in-process.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-repro-"));
@@ -120,6 +120,10 @@ it.each([
 ])("%s fits half a screen, with at most one next command", async (line, code) => {
   const ended = await call(line);
   expect(ended.code, ended.out + ended.err).toBe(code);
-  expect(rowsOf(ended.out.trimEnd().split("\n")), ended.out).toBeLessThanOrEqual(HALF_SCREEN.rows);
+  const rows = ended.out
+    .trimEnd()
+    .split("\n")
+    .flatMap((each) => wrapped(each, 100));
+  expect(rows.length, ended.out).toBeLessThanOrEqual(20);
   expect(ended.out.split(/npx faultline (?!report|save)/).length).toBeLessThanOrEqual(2);
 });
