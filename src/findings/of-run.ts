@@ -12,6 +12,7 @@ import { WHOLE } from "../settings/shard.ts";
 import { planOfStored } from "../store/open-run.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { assumedFor } from "./found-by.ts";
+import type { Rate } from "./reproducer.ts";
 import { reviewFindings, scopeOf } from "./review.ts";
 import type { ReviewSession } from "./session.ts";
 import { saveCommand } from "./set/save.ts";
@@ -57,11 +58,10 @@ export async function recordRun(
   const scope = scopeOf(plan.system, plan.place, given, { started, shard: WHOLE });
   // The author of a script or a schedule may have chosen the most that the system is meant to survive.
   const keepsTimings = (): boolean => playedFaults(plan) !== undefined && !small;
-  const review = await reviewFindings(
-    sightings.all,
-    { ...scope, command: "run", skipsProof: true, keepsTimings },
-    session,
-  );
+  // With a rate, the whole run stays in reserve, in case its shrunk script decides nothing after a fix.
+  const rateOf = (): Rate => ({ failed: 1, runs: 1 });
+  const terms = { ...scope, command: "run", skipsProof: true, keepsTimings, rateOf } as const;
+  const review = await reviewFindings(sightings.all, terms, session);
   return review.findings.map(({ id }) => id);
 }
 
