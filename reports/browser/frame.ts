@@ -44,6 +44,14 @@ function makeScrollersFocusable(): void {
   for (const box of document.querySelectorAll(".scroll,pre")) observer.observe(box);
 }
 
+/** A phone shows these titles in place of the head of a wide table. */
+function titleCells(): void {
+  for (const table of document.querySelectorAll(".blocks>table"))
+    for (const [i, head] of [...table.querySelectorAll(":scope>thead th")].entries())
+      for (const cell of table.querySelectorAll(`:scope>tbody>tr>td:nth-child(${i + 1}):not([colspan])`))
+        cell.setAttribute("data-title", head.textContent ?? "");
+}
+
 document.documentElement.classList.toggle("scripted", true);
 listenToCopy(window);
 listenToLists(window);
@@ -63,5 +71,6 @@ document.addEventListener("click", ({ target }) =>
 window.addEventListener("hashchange", () => reveal(window.location.hash));
 window.addEventListener("DOMContentLoaded", () => {
   reveal(window.location.hash);
+  titleCells();
   makeScrollersFocusable();
 });

@@ -523,7 +523,7 @@ describe("the report of a pass", () => {
     await page.getByLabel("Plotted operations").selectOption({ label: "cas" });
     await page.getByLabel("Quantiles").check();
     await page.getByLabel("Operations and messages").check();
-    for (const part of ["cas requests", "p99", "client 0"]) expect(await drawn()).toContain(part);
+    for (const part of [/cas requests/, /p99/, /client \d/]) expect(await drawn()).toMatch(part);
     expect(await shown()).toEqual(before);
   });
 

@@ -177,7 +177,10 @@ describe("every kind of page", () => {
   const study = {
     name: "ticks",
     question: "Which?",
-    base: kill,
+    base: {
+      ...kill,
+      faultSchedule: [...kill.faultSchedule, { at: 3, fault: "pause", target: "leaders", duration: 1 }],
+    },
     metrics: ["outage"],
     goal: "outage",
     seeds: 2,

@@ -16,7 +16,7 @@ import { faultsUpTo } from "../explain/suspects.ts";
 import { watchWords } from "../explain/watches.ts";
 import { at, sentence } from "../html/format.ts";
 import { type Content, type Html, html, shortened, shown } from "../html/html.ts";
-import { type Panel, panel } from "../html/section.ts";
+import { type Panel, panel, table } from "../html/section.ts";
 import { cycleFigure } from "../picture/cycle.ts";
 import { logsPicture } from "../picture/logs.ts";
 import { watchTable } from "./watch-table.ts";
@@ -107,7 +107,10 @@ function explainedTable({ note, columns, rows }: Table): Html | undefined {
       ? html`<td>${value.map((line) => html`<div>${line}</div>`)}</td>`
       : html`<td class="${typeof value === "number" ? "num" : "value"}">${value}</td>`;
   return html`${note === undefined ? undefined : html`<p class="muted">${note}</p>`}
-<div class="scroll"><table class="explained"><thead><tr>${columns.map((name, i) => (typeof first[i] === "number" ? html`<th class="num">${name}</th>` : html`<th>${name}</th>`))}</tr></thead><tbody>${rows.map((row) => html`<tr>${row.map(cell)}</tr>`)}</tbody></table></div>`;
+<div class="explained">${table(
+    columns.map((name, i) => (typeof first[i] === "number" ? { numbers: name } : name)),
+    rows.map((row) => html`<tr>${row.map(cell)}</tr>`),
+  )}</div>`;
 }
 
 const MOST_WITNESSES = 40;
@@ -120,22 +123,23 @@ function operationTable(
   const left = operations.length - MOST_WITNESSES;
   const places = operations.slice(0, MOST_WITNESSES).map((op) => column?.of(op));
   const isPlaced = places.some((place) => place !== undefined);
-  return html`<div class="scroll"><table><thead><tr><th class="num">Invoked</th><th class="num">Completed</th><th>Client</th><th>Node</th><th>Operation</th><th>Result</th>${isPlaced ? html`<th>${column?.title}</th>` : undefined}<th></th></tr></thead><tbody>
-${operations.slice(0, MOST_WITNESSES).map((op, i) => {
-  const watch = checker === "watch" ? watchWords(history, anomaly, op) : undefined;
-  const asked =
-    watch === undefined
-      ? `${op.key === undefined ? "" : ` ${shortened(op.key, 80)}`}${op.input === null ? "" : ` ${shown(op.input, 300)}`}`
-      : ` ${shortened(watch.asked.join("; "), 400)}`;
-  const answer =
-    watch === undefined
-      ? op.type === "ok"
-        ? shown(op.output, 300, String(anomaly.facts?.key ?? ""))
-        : `${op.type}: ${shortened(op.error, 160)}`
-      : watch.received.map((line) => html`<div>${shortened(line, 200)}</div>`);
-  return html`<tr><td class="num">${at(op.invokeTime)}</td><td class="num">${Number.isFinite(op.completeTime) ? at(op.completeTime) : "never"}</td><td>${op.process}</td><td>${op.node ?? ""}</td>
+  const columns = [{ numbers: "Invoked" }, { numbers: "Completed" }, "Client", "Node", "Operation", "Result"];
+  const rows = operations.slice(0, MOST_WITNESSES).map((op, i) => {
+    const watch = checker === "watch" ? watchWords(history, anomaly, op) : undefined;
+    const asked =
+      watch === undefined
+        ? `${op.key === undefined ? "" : ` ${shortened(op.key, 80)}`}${op.input === null ? "" : ` ${shown(op.input, 300)}`}`
+        : ` ${shortened(watch.asked.join("; "), 400)}`;
+    const answer =
+      watch === undefined
+        ? op.type === "ok"
+          ? shown(op.output, 300, String(anomaly.facts?.key ?? ""))
+          : `${op.type}: ${shortened(op.error, 160)}`
+        : watch.received.map((line) => html`<div>${shortened(line, 200)}</div>`);
+    return html`<tr><td class="num">${at(op.invokeTime)}</td><td class="num">${Number.isFinite(op.completeTime) ? at(op.completeTime) : "never"}</td><td>${op.process}</td><td>${op.node ?? ""}</td>
 <td class="value mono">${op.f}${asked}</td><td class="value mono">${answer}</td>${isPlaced ? html`<td>${places[i] ?? ""}</td>` : undefined}<td>${jump(op.invokeIndex, "show")}</td></tr>`;
-})}</tbody></table></div>${left > 0 ? html`<p class="muted">and ${left} more.</p>` : undefined}`;
+  });
+  return html`${table([...columns, ...(isPlaced && column ? [column.title] : []), ""], rows)}${left > 0 ? html`<p class="muted">and ${left} more.</p>` : undefined}`;
 }
 
 /** A button that shows an event of the history in the lanes. */

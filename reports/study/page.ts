@@ -39,6 +39,7 @@ const STYLE = `
 .drawing{margin:0}.drawing .legend{margin:0 0 .2rem;overflow-wrap:anywhere}.drawing figcaption{font-size:.82rem;margin-top:.3rem}
 .drawings{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,28rem),1fr));gap:0 2rem}
 td:has(>.vega){vertical-align:middle!important}.remark{overflow-wrap:anywhere}h1>span{white-space:nowrap}
+@media (width<=640px){.narrow .listing:not(.stacked){font-size:12.5px}}
 @media (width>640px){.narrow table{width:auto}.narrow :is(td,th)+:is(td,th){padding-left:3rem!important}}`;
 
 /** Keeps each number on one line with its unit. */

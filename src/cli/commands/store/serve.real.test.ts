@@ -45,8 +45,7 @@ afterAll(async () => {
 describe("the pages", () => {
   it("lead by keys alone from a word to the run that has it, and to its report", async () => {
     await page.goto(base);
-    // The two runs, and the finding of the run that has failed.
-    expect(await page.locator("tbody tr").count()).toBe(3);
+    expect(await page.locator("[aria-label=runs] tbody tr").count()).toBe(2);
     await page.keyboard.press("/");
     await page.keyboard.type("quorum-half");
     await page.keyboard.press("Enter");
