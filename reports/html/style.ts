@@ -95,12 +95,12 @@ th,td{text-align:left;vertical-align:top;padding:.35rem .6rem .35rem 0;border-bo
 th{font-weight:500;color:var(--muted);font-size:.82rem}
 td.num,th.num{text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}
 td.value{overflow-wrap:anywhere;min-width:10rem;max-width:24rem}
-@media (width<=640px){:is(td,th).num{white-space:normal}td:is(.text,.value){min-width:0;overflow-wrap:anywhere}
+@media (width<=640px){th.num,.listing td.num{white-space:normal}td:is(.text,.value){min-width:0;overflow-wrap:anywhere}
 .scripted .blocks thead,.scripted .blocks td:empty{display:none}.scripted .blocks :is(table,tbody){display:block}
 .scripted .blocks tbody tr{display:flex;flex-wrap:wrap;gap:0 1rem;padding:.35rem 0;border-bottom:1px solid var(--rule)}.scripted .blocks td{padding:0;border:0;overflow-wrap:anywhere}
 .blocks td[data-title]::before{content:attr(data-title) " ";color:var(--muted);font:12px system-ui,sans-serif}}
 .explained{font-size:.82rem;font-variant-numeric:tabular-nums}
-.explained div{padding-left:1em;text-indent:-1em}
+.explained td div{padding-left:1em;text-indent:-1em}
 .swatch{display:inline-block;width:.8em;height:.8em;border-radius:2px;margin-right:.35em;vertical-align:-.05em}
 .legend{display:flex;flex-wrap:wrap;gap:.2rem 1rem;font-size:.85rem;color:var(--muted);margin:.3rem 0}
 figure{margin:1.1rem 0 0}
