@@ -36,7 +36,7 @@ it("leads from a red night to its reports and back", async () => {
   onTestFinished(() => rmSync(elsewhere, { recursive: true, force: true }));
   const file = join(elsewhere, "night.html");
   // In CI, a failing night prints only the path of its page, and not the command that packs it.
-  const [, pageOfNight] = /^ {2}Report +(.*)/m.exec(night.stdout);
+  const [, pageOfNight] = /^ {2}Report +(.*index\.html)/m.exec(night.stdout);
   const printed = `report ${dirname(pageOfNight)}`;
   expect(await cli(`${printed} --page ${file}`)).toMatchObject({ status: 0, stdout: `${file}\n` });
   rmSync(join(home, "store"), { recursive: true });
