@@ -217,7 +217,7 @@ export function remarksOn(finding: TrackedFinding): string[] {
   ].filter((remark) => remark !== "");
 }
 
-export function conditionsInWords({ isFaultless, conditions }: TrackedFinding): string {
+function conditionsInWords({ isFaultless, conditions }: TrackedFinding): string {
   const { needed, needless, untested } = conditions;
   return [
     isFaultless && "needs no fault",

@@ -229,12 +229,10 @@ export function expectVerdict(outcome: SuiteOutcome, verdict: Verdict): string {
   vi.unstubAllEnvs();
   const junit = readFileSync(join(outcome.directory, "junit.xml"), "utf8");
   const inJUnit = junit.includes("<failure") ? "invalid" : junit.includes("<error") ? "unknown" : "valid";
-  expect([outcome.state, exitCode, /^(?:VALID|INVALID|UNKNOWN)\b/m.exec(printed)?.[0], inJUnit], printed).toEqual([
-    verdict,
-    EXIT_CODES[verdict],
-    verdict.toUpperCase(),
-    verdict,
-  ]);
+  expect(
+    [outcome.state, exitCode, /^(?:VALID|INVALID|UNKNOWN)\b/m.exec(printed)?.[0], inJUnit],
+    printed,
+  ).toEqual([verdict, EXIT_CODES[verdict], verdict.toUpperCase(), verdict]);
   return printed;
 }
 

@@ -247,10 +247,7 @@ function changesOf({ record, suite, given, keptOptions }: Located, { state, foun
   return [
     ["Changed", state === "gone" && changed ? `${changed}${suite ? ` (${suite})` : ""}` : ""],
     ["Settings", (isThere && (keptOptions ?? hint)) || (isVerbose() && suite && `those of ${suite}`) || ""],
-    [
-      "Settings",
-      keepsNodes && (isVerbose() || !isThere) ? `the script keeps its ${counted(nodes, "node")}` : "",
-    ],
+    ["Settings", keepsNodes ? `the script keeps its ${counted(nodes, "node")}` : ""],
     ["Warning", (isThere && !foundIn && droppedSettingsOf(record, given)) || ""],
   ];
 }
