@@ -1,18 +1,20 @@
 /**
  * Decides one object by the best way that its history offers: by unique values, where these tell who wrote what;
  * by the order that its revisions claim, if that proves to be a linearization; by rules that the model knows; else
- * by search.
+ * by search, first a quick one.
  *
  * No way is believed blindly. An order has been replayed, whoever proposed it. A violation that was found without
  * searching comes down to a few operations, and the search has to find these contradictory, too.
  */
 import { Budget } from "../../core/checker.ts";
+import { NEVER } from "./accesses.ts";
 import { claimedLinearization } from "./claimed-order.ts";
 import type { Member } from "./contradiction.ts";
 import { violationWithDeletes } from "./deletes.ts";
 import { isLinearization } from "./linearization.ts";
 import { type Action, type Model, PENDING } from "./model.ts";
 import { listed, type ObjectHistory } from "./object-history.ts";
+import { quickOrder } from "./quick-order.ts";
 import { type SearchResult, search } from "./search.ts";
 import { decideByValues } from "./unique-values.ts";
 import { type Item, itemOf, minimalWitness, withoutExpendable } from "./witness.ts";
@@ -60,6 +62,13 @@ export function decideObject<State, In, Out>(
     const core = model.init === null && model.blind ? violationWithDeletes(object.accesses) : undefined;
     if (core !== undefined) return confirmed(model, object, core);
   }
+  // These have ways of their own, which need no steps.
+  const order = model.direct || claimsRevisions(object) ? undefined : quickOrder(model, object);
+  // The full search would take at least a step for each operation.
+  if (order !== undefined && order.length <= budget.left) {
+    budget.spend(order.length);
+    return { kind: "linearizable", by: "search", order };
+  }
   const actions = object.actions();
   const claimed = claimedLinearization(model, actions);
   if (claimed !== undefined) return { kind: "linearizable", by: "revisions", order: claimed };
@@ -89,6 +98,11 @@ export function decideObject<State, In, Out>(
     case "exhausted":
       return result;
   }
+}
+
+export function claimsRevisions<In, Out>(object: ObjectHistory<In, Out>): boolean {
+  const first = object.intervals.completed.findIndex((end) => end !== NEVER);
+  return first >= 0 && first < object.length && object.action(first).revision !== undefined;
 }
 
 /**

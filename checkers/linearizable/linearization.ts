@@ -1,5 +1,7 @@
 /** What a linearization is, so that any order, wherever it comes from, can be verified in linear time. */
-import { type Action, type Model, PENDING } from "./model.ts";
+import { NEVER } from "./accesses.ts";
+import type { Action, Called, Model } from "./model.ts";
+import { intervalsOf, type ObjectHistory } from "./object-history.ts";
 
 /**
  * True if `order`, positions in the list of actions, is a linearization of them: it has every required action once
@@ -9,19 +11,34 @@ import { type Action, type Model, PENDING } from "./model.ts";
 export function isLinearization<State, In, Out>(
   model: Model<State, In, Out>,
   actions: readonly Action<In, Out>[],
-  order: Iterable<number>,
+  order: ArrayLike<number>,
 ): boolean {
-  const placed = new Uint8Array(actions.length);
+  const called = (position: number): Called<In, Out> => actions[position] as Action<In, Out>;
+  return isOrderOf(model, { length: actions.length, intervals: intervalsOf(actions), called }, order);
+}
+
+/** The same for operations that are not objects yet. */
+export function isOrderOf<State, In, Out>(
+  model: Model<State, In, Out>,
+  object: Pick<ObjectHistory<In, Out>, "length" | "intervals" | "called">,
+  order: ArrayLike<number>,
+): boolean {
+  const { length, intervals } = object;
+  const { invoked, completed } = intervals;
+  const placed = new Uint8Array(length);
   let state = model.init;
   let latestInvoked = -1;
-  for (const position of order) {
-    const action = actions[position];
-    if (action === undefined || placed[position] === 1 || action.completed < latestInvoked) return false;
-    const after = model.step(state, action.input, action.output);
+  for (let at = 0; at < order.length; at++) {
+    const position = order[at] as number;
+    if (placed[position] !== 0 || (completed[position] as number) < latestInvoked) return false;
+    const { input, output } = object.called(position);
+    const after = model.step(state, input, output);
     if (after === undefined) return false;
     placed[position] = 1;
     state = after;
-    if (action.invoked > latestInvoked) latestInvoked = action.invoked;
+    latestInvoked = Math.max(latestInvoked, invoked[position] as number);
   }
-  return actions.every(({ completed }, position) => completed === PENDING || placed[position] === 1);
+  for (let position = 0; position < length; position++)
+    if (placed[position] === 0 && completed[position] !== NEVER) return false;
+  return true;
 }

@@ -35,7 +35,7 @@ export function listed<State, In, Out>(
   };
 }
 
-function intervalsOf(actions: readonly Action<unknown, unknown>[]): Intervals {
+export function intervalsOf(actions: readonly Action<unknown, unknown>[]): Intervals {
   const between = intervals(actions.length);
   actions.forEach(({ invoked, completed }, position) => {
     between.invoked[position] = invoked;

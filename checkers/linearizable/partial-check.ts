@@ -21,6 +21,8 @@ import { type Answer, holdsWith, type Question, questionsOf } from "./questions.
 const EXPLAINED = 5;
 /** About this many objects are also decided by the search, in part. */
 const CROSS_CHECKED = 8;
+/** From so many objects on, preparing the way for each object takes most of the time. */
+const MANY = 32;
 /** A valid verdict shows the order of no object with more operations. */
 const LARGEST_EXAMPLE = 2_000;
 /** The limits on the orders of a report: the operations of all objects, and the steps for one that has no quick order. */
@@ -43,7 +45,9 @@ export class LinearizabilityCheck<S extends Signature, State, In, Out> implement
   readonly #found = new Map<Question, Found>();
 
   constructor(reading: Reading<S, State, In, Out>) {
-    this.#parts = partsOf(reading).map((part) => ({ part, questions: questionsOf(reading.model, part) }));
+    const parts = partsOf(reading);
+    const areMany = parts.length >= MANY;
+    this.#parts = parts.map((part) => ({ part, questions: questionsOf(reading.model, part, areMany) }));
     // The smallest first: what easy ones leave over is there for the hard ones.
     this.#questions = this.#parts.flatMap(({ questions }) => questions).sort((a, b) => a.size - b.size);
   }

@@ -85,6 +85,9 @@ export class Part<S extends Signature, State, In, Out> implements OpenPart {
   }
 }
 
+/** Up to so many operations, an object is searched sooner than any other way is prepared. */
+export const SMALL = 2_000;
+
 /** Some calls of a table: from `from` up to `to`. */
 interface Calls {
   readonly table: CallTable;
@@ -96,9 +99,11 @@ interface Calls {
 export class PartOperations<S extends Signature, State, In, Out> implements ObjectHistory<In, Out> {
   readonly length: number;
   readonly intervals: Intervals;
-  readonly accesses: Accesses | undefined;
   readonly #reading: Reading<S, State, In, Out>;
   readonly #calls: Calls;
+  /** A small object keeps its calls, and has its accesses read only if the quick search fails. */
+  readonly #kept: Called<In, Out>[] | undefined;
+  #reader: AccessReader<State, In, Out> | undefined;
   /** By position. */
   readonly #callAt: Int32Array;
   #actions: readonly Action<In, Out>[] | undefined;
@@ -110,7 +115,8 @@ export class PartOperations<S extends Signature, State, In, Out> implements Obje
     const { model } = reading;
     this.intervals = intervals(to - from);
     const { invoked, completed } = this.intervals;
-    const reader = new AccessReader(model, this.intervals);
+    if (to - from <= SMALL) this.#kept = [];
+    else this.#reader = new AccessReader(model, this.intervals);
     const callAt = new Int32Array(to - from);
     let length = 0;
     for (let call = from; call < to; call++) {
@@ -124,14 +130,23 @@ export class PartOperations<S extends Signature, State, In, Out> implements Obje
       callAt[length] = call;
       invoked[length] = table.invokeIndexOf(call);
       completed[length++] = ok ? table.completeIndexOf(call) : NEVER;
-      reader.add(called.input, output);
+      this.#reader?.add(called.input, output);
+      this.#kept?.push(ok ? called : { input: called.input, output });
     }
     this.length = length;
-    this.accesses = reader.accesses;
     this.#callAt = callAt;
   }
 
+  get accesses(): Accesses | undefined {
+    if (this.#reader === undefined) {
+      this.#reader = new AccessReader(this.#reading.model, this.intervals);
+      for (const { input, output } of this.#kept ?? []) this.#reader.add(input, output);
+    }
+    return this.#reader.accesses;
+  }
+
   called(position: number): Called<In, Out> {
+    if (this.#kept !== undefined) return this.#kept[position] as Called<In, Out>;
     const call = this.#callAt[position] as number;
     const called = this.#translated(call) as Called<In, Out>;
     return this.#calls.table.isOk(call) ? called : { input: called.input, output: undefined };

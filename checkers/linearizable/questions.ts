@@ -7,13 +7,14 @@ import type { Signature } from "../../core/history/op.ts";
 import { register } from "../models/register.ts";
 import { NEVER } from "./accesses.ts";
 import { components } from "./components.ts";
-import { crossCheck, type Decision, decideObject, until } from "./decision.ts";
+import { claimsRevisions, crossCheck, type Decision, decideObject, until } from "./decision.ts";
 import { explain } from "./explanation.ts";
 import { type Action, type Model, PENDING, type RegisterView } from "./model.ts";
 import { type Evidence, evidenceOf } from "./neighbourhood.ts";
 import { listed, type ObjectHistory } from "./object-history.ts";
-import type { Part, PartOperations } from "./parts.ts";
+import { type Part, type PartOperations, SMALL } from "./parts.ts";
 import { longestPrefix, type Order, wholeOrder } from "./prefix.ts";
+import { quickOrder } from "./quick-order.ts";
 import { decideByValues } from "./unique-values.ts";
 
 /** At most this many steps go into making one witness small. */
@@ -56,6 +57,7 @@ type Violation = Decided & { readonly kind: "violation" };
 export function questionsOf<S extends Signature, State, In, Out>(
   model: Model<State, In, Out>,
   part: Part<S, State, In, Out>,
+  isOneOfMany = false,
 ): readonly Question[] {
   const { object, size } = part;
   if (model.touches === undefined) {
@@ -63,7 +65,7 @@ export function questionsOf<S extends Signature, State, In, Out>(
       const whole = part.operations();
       return { object, key: object, whole, operations: whole };
     };
-    return [questionOf(model, object, size, read)];
+    return [questionOf(model, object, size, read, isOneOfMany)];
   }
   const whole = part.operations();
   const actions = whole.actions();
@@ -77,7 +79,7 @@ export function questionsOf<S extends Signature, State, In, Out>(
         );
     const own = name === "" ? object : object === "" ? name : `${object}/${name}`;
     const subject = { object: own, key: object, whole, operations, ...(all ? {} : { positions }) };
-    return questionOf(model, own, positions.length, () => subject);
+    return questionOf(model, own, positions.length, () => subject, isOneOfMany);
   });
 }
 
@@ -86,14 +88,20 @@ function questionOf<S extends Signature, State, In, Out>(
   object: string,
   size: number,
   read: () => Subject<S, State, In, Out>,
+  isOneOfMany: boolean,
 ): Question {
-  const inquire = (): Inquiry => inquiryOf(model, read());
   let violated: Inquiry | undefined;
   return {
     object,
     size,
     answer(budget, sampled) {
-      const inquiry = inquire();
+      const subject = read();
+      const { operations } = subject;
+      // Like the way by unique values, it takes a time in proportion to the operations, and so no steps.
+      const isQuick = isOneOfMany && size <= SMALL && !sampled && !claimsRevisions(operations);
+      if (isQuick && quickOrder(model, operations) !== undefined)
+        return { kind: "linearizable", by: "search", checked: completedIn(operations) };
+      const inquiry = inquiryOf(model, subject);
       if (sampled) inquiry.crossCheck();
       const decided = inquiry.decide(budget);
       if (decided.kind === "violation") violated = inquiry;
@@ -103,7 +111,7 @@ function questionOf<S extends Signature, State, In, Out>(
         checked: inquiry.completed,
       };
     },
-    anomaly: (violation) => (violated ?? inquire()).anomaly(violation),
+    anomaly: (violation) => (violated ?? inquiryOf(model, read())).anomaly(violation),
     order: (steps) => wholeOrder(model, object, read().operations.actions(), steps),
   };
 }
@@ -231,9 +239,7 @@ function inquiry<State, In, Out>(
   report: Report,
 ): Inquiry {
   return {
-    completed: operations.intervals.completed
-      .subarray(0, operations.length)
-      .reduce((count, index) => count + Number(index !== NEVER), 0),
+    completed: completedIn(operations),
     crossCheck: () => crossCheck(model, operations),
     decide: (budget) => decideObject(model, operations, budget),
     anomaly({ impossible, witness, related }) {
@@ -241,6 +247,12 @@ function inquiry<State, In, Out>(
       return report(evidenceOf(model, operations.actions(), impossible, WITNESS_STEPS), impossible);
     },
   };
+}
+
+function completedIn({ length, intervals }: ObjectHistory<unknown, unknown>): number {
+  let count = 0;
+  for (let i = 0; i < length; i++) if (intervals.completed[i] !== NEVER) count++;
+  return count;
 }
 
 function anomalyOf<S extends Signature, State, In, Out>(

@@ -1,7 +1,7 @@
 /** One value that is read, written, and compared and set. */
 import type { Json } from "../../core/history/op.ts";
 import type { Model } from "../linearizable/model.ts";
-import { show, textOf } from "./value.ts";
+import { areEqual, show, textOf } from "./value.ts";
 
 /** A call on a register. An empty register holds null. */
 export type RegisterCall =
@@ -26,11 +26,11 @@ export function register(init: Json = null): Model<Json, RegisterCall, Json> {
     step(state, call, output) {
       switch (call.f) {
         case "read":
-          return output === undefined || textOf(output) === textOf(state) ? state : undefined;
+          return output === undefined || areEqual(output, state) ? state : undefined;
         case "write":
           return call.value;
         case "cas": {
-          const swaps = textOf(state) === textOf(call.value[0]);
+          const swaps = areEqual(state, call.value[0]);
           if (output !== undefined && swaps !== output) return undefined;
           return swaps ? call.value[1] : state;
         }

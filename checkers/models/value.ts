@@ -6,6 +6,12 @@ export function textOf(value: Json): string {
   return typeof value === "string" ? `s${value}` : JSON.stringify(value);
 }
 
+export function areEqual(one: Json, other: Json): boolean {
+  return (
+    one === other || (typeof one === "object" && typeof other === "object" && textOf(one) === textOf(other))
+  );
+}
+
 /** As a word in a sentence; null is what is there when nothing is. */
 export function show(value: Json): string {
   return value === null ? "nothing" : typeof value === "string" ? value : JSON.stringify(value);

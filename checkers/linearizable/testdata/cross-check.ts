@@ -13,6 +13,7 @@ import { isLinearizable } from "../testing/exhaustive.ts";
 import { isLinearization } from "../linearization.ts";
 import { type Action, type Model, PENDING } from "../model.ts";
 import { listed } from "../object-history.ts";
+import { quickOrder } from "../quick-order.ts";
 import { search } from "../search.ts";
 import { wrongSweep } from "../testing/sweeps.ts";
 import { minimalWitness } from "../witness.ts";
@@ -28,6 +29,9 @@ export function disagreement(model: AnyModel, actions: readonly AnyAction[]): st
   if (found.kind !== truth) return `search: ${found.kind}, not ${truth}`;
   if (found.kind === "linearizable" && !isLinearization(model, actions, found.order))
     return `search: [${found.order}] is no linearization`;
+  const quick = quickOrder(model, listed(model, actions));
+  if (quick !== undefined && (truth !== "linearizable" || !isLinearization(model, actions, quick)))
+    return `quick search: [${quick}] is no linearization`;
   return (
     wrongSweep(model, actions, truth) ??
     wrongDecision(model, actions, truth) ??
