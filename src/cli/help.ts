@@ -4,8 +4,17 @@ import { AliasOption } from "./options/options.ts";
 
 const WIDTH = 100;
 
-/** The commands of the first screen. */
-const MAIN_COMMANDS = "demo init run hunt suite repro tune report".split(" ");
+/** The commands of the first screen. Their descriptions are here, so that this screen loads none of them. */
+export const MAIN_COMMANDS: ReadonlyMap<string, string> = new Map([
+  ["demo", "watch Faultline find a planted bug in its built-in Raft key-value store"],
+  ["init", "set up tests for the code in this folder, or create an example project"],
+  ["run", "run one test: start a cluster, inject faults, and check what the clients saw"],
+  ["hunt", "search for bugs by running many tests with different workloads, faults and settings"],
+  ["suite", "run all tests of a suite file, and report which bugs are new and which were seen before"],
+  ["repro", "reproduce a failure, or check whether your change has fixed it"],
+  ["tune", "measure several configurations under the same load and faults, and recommend one"],
+  ["report", "write the results of a run, suite, hunt or study as one HTML file that you can send"],
+]);
 
 const OF_TRIALS = "system place seed trials budget set";
 const OF_RESULTS = "page open json";
@@ -56,7 +65,7 @@ function brief(command: Command, path: string, whole: Help): string {
   const isRoot = command.parent === null;
   const rank = (option: Option): number => main?.indexOf(option.name()) ?? 0;
   const options = isRoot ? [] : allOptions.filter(isMain).sort((a, b) => rank(a) - rank(b));
-  const commands = allCommands.filter((each) => !isRoot || MAIN_COMMANDS.includes(each.name()));
+  const commands = allCommands.filter((each) => !isRoot || MAIN_COMMANDS.has(each.name()));
   const short: Partial<Help> = {
     visibleOptions: () => options,
     visibleCommands: () => commands,

@@ -3,6 +3,7 @@
 import { isatty } from "node:tty";
 import { Command } from "commander";
 import { version } from "../../core/version.ts";
+import { MAIN_COMMANDS } from "./help.ts";
 import { configOption } from "./options/options.ts";
 import { takeQueuePassword } from "./queue-password.ts";
 
@@ -92,9 +93,13 @@ export function printsData(words: readonly string[]): boolean {
   return ["export", "kv"].includes(words[0] ?? "") || words.some((word) => /^--at(=|$)/.test(word));
 }
 
-/** The tree for these words of a command line. If they name no command it has all, for the help and for suggestions. */
-export async function programFor([first = ""]: readonly string[]): Promise<Command> {
+/**
+ * The tree for these words of a command line. If they name no command it has all, for the help and for suggestions, but the
+ * first screen of the help needs only their names.
+ */
+export async function programFor(words: readonly string[]): Promise<Command> {
   takeQueuePassword();
+  const [first = ""] = words;
   const root = new Command("faultline")
     .description("Injects faults into a distributed system and checks whether it keeps its guarantees.")
     .version(version)
@@ -104,8 +109,13 @@ export async function programFor([first = ""]: readonly string[]): Promise<Comma
   );
   const named = all.filter(({ name }) => name === first);
   const needed = named.length > 0 || ["--version", "-V"].includes(first) ? named : all;
-  for (const { heading, load } of needed)
-    root.addCommand(await withProject((await load()).helpGroup(`${heading}:`)));
+  const isFirstScreen = words.length === 1 && ["--help", "-h", "help"].includes(first);
+  for (const { heading, name, load } of needed) {
+    const command = isFirstScreen ? new Command(name) : await withProject(await load());
+    root.addCommand(
+      command.description(MAIN_COMMANDS.get(name) ?? command.description()).helpGroup(`${heading}:`),
+    );
+  }
   return root.commandsGroup("Get started:").helpCommand(true);
 }
 

@@ -76,7 +76,6 @@ accept), 2 too little was tested.`;
 
 export function huntCommand(): Command {
   const command = new Command("hunt")
-    .description("search for bugs by running many tests with different workloads, faults and settings")
     .argument(
       "[bug]",
       "a bug that was planted on purpose, to switch on and search for (see faultline list bugs); leave it out to search for real bugs",

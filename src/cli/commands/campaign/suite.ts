@@ -69,7 +69,6 @@ With --against: 0 the working tree is not worse; 1 it is worse; 2 that could not
 
 export function suiteCommand(): Command {
   const command = addVerboseOption(new Command("suite"))
-    .description("run all tests of a suite file, and report which bugs are new and which were seen before")
     .argument("[suite]", `a YAML file, or a built-in suite: ${BUILTIN_NAMES} (default: suite.yaml)`)
     .option(
       "--against <revision>",

@@ -63,7 +63,6 @@ out of time, every configuration breaks a limit or a guarantee, or a varied sett
 
 export function tuneCommand(): Command {
   const command = new Command("tune")
-    .description("measure several configurations under the same load and faults, and recommend one")
     .argument("[study]", "a YAML or JSON file, or the name of a built-in study (default: tuning.yaml)")
     .option(
       "--margin <percent>",

@@ -199,7 +199,6 @@ function dependencyChange(former: string | undefined): string {
 
 export function initCommand(): Command {
   return new Command("init")
-    .description("set up tests for the code in this folder, or create an example project")
     .addArgument(
       new Argument(
         "[kind]",

@@ -49,7 +49,6 @@ few steps that matter, and writes an HTML report of them.`;
 
 export function demoCommand(): Command {
   return addPageOptions(new Command("demo"))
-    .description("watch Faultline find a planted bug in its built-in Raft key-value store")
     .addOption(storeOption())
     .addHelpText("after", ABOUT)
     .action(async ({ store }: { readonly store: string }) => {

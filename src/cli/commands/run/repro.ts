@@ -121,7 +121,6 @@ export function reproCommand(): Command {
   });
   addKeepOption(addDebuggingOptions(addVerboseOption(command)));
   return addAttachOptions(addPageOptions(addJsonOption(addHostOptions(command))))
-    .description("reproduce a failure, or check whether your change has fixed it")
     .addArgument(
       new Argument(
         "[what]",

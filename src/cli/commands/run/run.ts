@@ -40,9 +40,7 @@ Examples:
 Exit codes: 0 no guarantee was violated, 1 a guarantee was violated, 2 too little was tested.`;
 
 export function runCommand(): Command {
-  const command = new Command("run").description(
-    "run one test: start a cluster, inject faults, and check what the clients saw",
-  );
+  const command = new Command("run");
   addAttachOptions(addPlanOptions(addTrialOptions(command, OF_ONE_RUN)));
   return addPageOptions(addKeepOption(addJsonOption(addVerboseOption(command))))
     .addOption(

@@ -45,7 +45,6 @@ Examples:
 
 export function reportCommand(): Command {
   const command = addPageOptions(new Command("report"), { checksFile: true })
-    .description("write the results of a run, suite, hunt or study as one HTML file that you can send")
     .argument(
       "[run]",
       "the folder of a run, suite, study, hunt or comparison; a finding's id; or a history file, such as one from Jepsen",
