@@ -39,7 +39,7 @@ export interface Extent {
   readonly length: number;
 }
 
-export const FULL: Extent = { names: Infinity, details: Infinity, length: Infinity };
+const FULL: Extent = { names: Infinity, details: Infinity, length: Infinity };
 
 export function groupsOf(omissions: readonly Omission[] = []): Group[] {
   return [...groupBy(omissions, ({ why, remedy }) => JSON.stringify([why, remedy])).values()];

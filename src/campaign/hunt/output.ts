@@ -107,7 +107,7 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
   };
 }
 
-export function factsOfHunt(summary: HuntSummary, isVerbose: boolean): Text[] {
+function factsOfHunt(summary: HuntSummary, isVerbose: boolean): Text[] {
   const { coverage, explored } = summary;
   const { runs, operations, seconds } = effortOf(summary);
   const cases = explored ? [coverageLine(explored)] : [];

@@ -101,6 +101,3 @@ export function addVerboseOption(command: Command): Command {
 export function isVerbose(): boolean {
   return verbose;
 }
-
-/** The flag that gives what the terminal has left out. */
-export const VERBOSE = "--verbose";

@@ -92,7 +92,7 @@ export function increasesInWords(all: readonly Slowdown[]): string {
 }
 
 export function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
-  const limits = [...new Set(all.map(({ exceeds }) => `+${exceeds}%`))];
+  const limits = [...new Set(all.map(limitOf))];
   return [
     span(isExcessive(all) ? "invalid" : "unknown", "slower"),
     " ",
@@ -100,6 +100,13 @@ export function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
     `: ${increasesInWords(all)}`,
     isExcessive(all) ? `. That exceeds the suite's maxSlowdown of ${listed(limits)}` : undefined,
   ];
+}
+
+/** In the unit in which `changeOf` gives the slowdown. */
+function limitOf(slowdown: Slowdown): string {
+  const { figure, before, exceeds = 0 } = slowdown;
+  const allowed = measureOf(figure, before * (1 + exceeds / 100));
+  return isManifold(slowdown) ? `${allowed} (+${exceeds}%)` : `+${exceeds}%`;
 }
 
 export function rangeInWords([before, after]: Slowdown["between"]): Text {

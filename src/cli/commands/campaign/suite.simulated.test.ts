@@ -154,7 +154,7 @@ describe("a suite", () => {
       1,
       expect.stringContaining("median latency became worse"),
     ]);
-    expect(second.stdout).toMatch(/ 8 runs, .*; \d+ further runs\s+measured\s+the\s+speed/);
+    expect(second.stdout).toMatch(/Speed .* from \d+ µs to [\d.]+ ms .*maxSlowdown of \d+ µs \(\+50%\)/);
   });
 
   it("can have other seeds every night", () => {
@@ -196,8 +196,8 @@ describe("a suite", () => {
     writeFileSync(join(home, "mine.yaml"), SUITE);
     const { status, stdout } = suite(["mine.yaml", "--budget", "1ms", "--jobs", "1"]);
     expect(status).toBe(2);
-    expect(stdout).toContain("nothing was run");
-    expect(stdout).toMatch(/0 runs, .* in 5 tests/);
+    expect(stdout).toContain("Nothing was run");
+    expect(stdout).toMatch(/5 tests\. Raise --budget/);
     expect(stdout).toMatch(/Not tested +sound: .* and .* \(the time ran out\).*--budget/);
     expect(stdout).toMatch(/Resume +npx faultline suite --resume store\/suites\/mine\//);
   });
