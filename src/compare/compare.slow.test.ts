@@ -190,12 +190,12 @@ describe("two suites", () => {
   it("name a finding with two signatures once, and offer a next step", () => {
     const findings = suite(9).findings.flatMap((each) => [each, { ...each, signature: "durability: lost" }]);
     const compared = { ...compare(suite(0), { ...suite(9), findings }), scope: scopeOfBoth("cell", [], []) };
-    const { headline, sections } = summaryOfComparison(
+    const { headline, sections, brief } = summaryOfComparison(
       withFindings(compared, () => [{ id: "F-1", headline: "Lost write: 7 is gone" }]),
     );
     expect(headline).toBe("B is worse: the finding F-1 (Lost write) is new.");
     expect(sections?.find(({ title }) => title.startsWith("Findings"))?.rows).toHaveLength(1);
-    expect(JSON.stringify(sections)).toContain("npx faultline report b");
+    expect(JSON.stringify(brief)).toContain("npx faultline report b");
   });
 
   it("name a bug that has become rarer beside what is worse, and what was checked", async () => {

@@ -43,6 +43,8 @@ const CHANGED: readonly RegExp[] = [
   /^related\.json\//,
   // A verdict no longer rests on what each suite has seen of a bug.
   /^F-\w+\.json\/suites\//,
+  // Only the former search for a similar test used the names of the other tests.
+  /^F-\w+\.json\/suite\/beside\//,
   // A fault's count of effects becomes its count of injections.
   /^result\.json\/scope\/checked\/\d+\/count$/,
   /^suite\.json\/suite\/compareSince$/,

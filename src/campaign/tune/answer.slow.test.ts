@@ -78,8 +78,9 @@ describe("a CPU limit that never throttled", () => {
   it("is enough", () => {
     const text = printedAfter("its cpu-slow had no effect", 0);
     expect(text).toMatch(
-      /Cannot tell for real nodes. In the simulator, use cpuLimit=500m.*Use +--set .*never throttled.*--place docker/s,
+      /Cannot tell for real nodes. In the simulator, use cpuLimit=500m.*Use +--set .*--place docker/s,
     );
+    expect(text).toContain("never throttled");
     expect(text).not.toMatch(/processes|takes no time|Not tested/);
   });
 
