@@ -77,10 +77,8 @@ describe("a CPU limit that never throttled", () => {
 
   it("is enough", () => {
     const text = printedAfter("its cpu-slow had no effect", 0);
-    expect(text).toMatch(
-      /Cannot tell for real nodes. In the simulator, use cpuLimit=500m.*Use +--set .*--place docker/s,
-    );
-    expect(text).toContain("never throttled");
+    expect(text).toMatch(/Cannot tell for real nodes. In the simulator, use cpuLimit=500m.*Use +--set /s);
+    expect(text).toMatch(/--place docker.*never throttled/s);
     expect(text).not.toMatch(/processes|takes no time|Not tested/);
   });
 

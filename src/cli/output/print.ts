@@ -71,7 +71,7 @@ export function printResult(run: RunSummary, additions: Additions = {}): void {
     verdict,
     fields: [
       vacuity,
-      ["Violated", isBrief ? undefined : violatedIn(result.verdicts)],
+      ["Violated", isBrief && run.plan.services ? undefined : violatedIn(shown.result.verdicts)],
       ...fieldsOf("Lost", explain(shown)?.damage ?? []),
       ...scopeOf(result, result.validity === "valid"),
       ...(isBrief ? [] : figuresOf(run)),
