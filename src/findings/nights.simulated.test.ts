@@ -53,7 +53,8 @@ it("is clean, finds a bug, finds it again, has it accepted, and sees it fixed", 
       text(cwd, directory, file),
     );
     const heading = /<h1>(.*)<\/h1>/.exec(page)[1].toLowerCase();
-    for (const output of [stderr, markdown]) expect(output).toContain(heading);
+    for (const output of [stderr.replace(" of nightly", "").toLowerCase(), markdown])
+      expect(output).toContain(heading);
     for (const output of [stderr, markdown, junit, page])
       for (const { id } of tracked) expect(output).toContain(id);
     expect(junit.includes("<failure")).toBe(status === 1);

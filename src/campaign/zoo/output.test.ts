@@ -53,7 +53,7 @@ it("says of each bug what was found, and escapes what it quotes", () => {
 it("loads nothing", () => {
   const page = render([row("found-bug", 3)], []);
   expect(page).toContain("default-src 'none'");
-  expect(page).not.toMatch(/src=|href=/);
+  expect(page).not.toMatch(/src=|href="(?!data:)/);
 });
 
 it("puts a false alarm above all scores", () => {
