@@ -189,10 +189,7 @@ it("fits a table of many metrics into 100 columns, with counts beside the rates"
     "watch-errors",
   ];
   const all = lines(concluded({ goal, metrics, vary }, [3, 1, 5]));
-  const table = all.slice(
-    0,
-    all.findLastIndex((line) => line === ""),
-  );
+  const table = all.slice(0, all.lastIndexOf(""));
   expect(Math.max(...table.map(widthOf))).toBeLessThanOrEqual(100);
   expect(table.filter((line) => line.startsWith("  500ms")).join()).toMatch(
     /best +1 s +40 in 40 runs \(1\/h\).*, {2}500ms .*40 in 40 million events +40$/,

@@ -71,7 +71,7 @@ it("a failure is shrunk to a script that the correct node passes, and is checked
   expect(found.status).toBe(1);
   expect(found.stderr).not.toContain("warning");
   expect(found.stdout).toMatch(
-    /^Shrunk to[^]*msgs-per-op +[\d.]+ between servers.*\n {2}stable-latencies +0: \d+ ms, 0.5: \d+ ms, 0.95: /m,
+    /^Shrunk to[\s\S]*msgs-per-op +[\d.]+ between servers.*\n {2}stable-latencies +0: \d+ ms, 0.5: \d+ ms, 0.95: /m,
   );
   const report = readFileSync(join(home, "store/latest/report.html"), "utf8");
   const { rows } = extracted(report, "viewer-data", 1e8);
@@ -103,7 +103,7 @@ it("a node that throws is quoted, with its input and its stderr", async () => {
   const { status, stdout } = await test("throws.js", "-w echo --node-count 1 --shrink-budget 0");
   expect(status).toBe(1);
   expect(stdout).toMatch(
-    /n0 threw an exception. It logged: TypeError: .* The last message to it was .*"type":"init"[^]*^INVALID {2}Node exit: /m,
+    /n0 threw an exception. It logged: TypeError: .* The last message to it was .*"type":"init"[\s\S]*^INVALID {2}Node exit: /m,
   );
   expect(stdout).toContain("  about to \\u001b[31mfail\n");
 });
