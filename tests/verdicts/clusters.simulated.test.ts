@@ -46,7 +46,7 @@ testCases(open, {
     args: PAUSED_LEADER,
     env: { KNOWS: "nothing", PATIENCE: "60" },
     code: 0,
-    prints: ["Not tested: faults on a leader"],
+    prints: [/Not tested +faults on a leader/],
   },
   "bit-flip-refused": { args: `${DISK} bit-flip --nodes 1`, code: 0 },
   "bit-flip-unnoticed": { args: `${DISK} bit-flip --nodes 1`, env: { MISTAKE: "unchecked" }, ...LOST },

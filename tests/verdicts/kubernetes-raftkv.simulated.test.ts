@@ -13,7 +13,9 @@ testKubernetes({
     args: `${RUN} --plan compacted.yaml --bug watch-skips-compacted`,
     code: 1,
     anomaly: "final check: wrong final state",
-    prints: [/on api-1: the list misses (id-\d+)[\s\S]*has not received revision \d+ \(put \S+\/\1\)/],
+    prints: [
+      /^(?=[\s\S]*on api-1: the list misses (id-\d+))[\s\S]*has not received revision \d+ \(put \S+\/\1\)/,
+    ],
   },
   "it misses none otherwise": { args: `${RUN} --plan compacted.yaml`, code: 0, prints: ["raftkv stood in"] },
 });

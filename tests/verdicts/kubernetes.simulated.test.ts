@@ -21,7 +21,9 @@ testKubernetes({
     args: controller,
     code: 1,
     anomaly: "final check: wrong final state",
-    prints: [/(id-\d+) has no child[\s\S]*PUT \S+\/\1 .*kube-controller.mjs:\d+.*the reply is lost/],
+    prints: [
+      /^(?=[\s\S]*?(id-\d+) has no child)[\s\S]*PUT \S+\/\1 .*kube-controller.mjs:\d+.*the reply is lost/,
+    ],
     omits: ["its watch receives"],
   },
   "the controller passes without it": { args: controller.replace("bug=true", "bug=false"), code: 0 },

@@ -25,7 +25,7 @@ describe.each([`${HUNT} --trials 2`, "suite suite.yaml --jobs 1"])("%s", (comman
       env: { MODE: `${bug},stock` },
       code: 1,
       anomaly: WRONG_ITEM,
-      prints: [/new: .*the stock is negative/],
+      prints: [/new in .*the stock is negative/],
     });
   });
 });

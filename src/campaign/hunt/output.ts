@@ -144,6 +144,7 @@ function fieldsOfHunt(summary: HuntSummary): Field[] {
       "Runs",
       `${amount(runsIn({ runs }))}${others.length > 0 ? ` (${others.join(", ")})` : ""}, with ${amount(operations)} operations in ${time}${points}`,
     ],
+    ["Cases", summary.explored && coverageLine(summary.explored)],
     ["Tried", summary.validity === "unknown" ? triedIn(summary.coverage) : undefined],
     ...fieldsOf("Rerun", rerunLines(summary)),
   ];

@@ -41,6 +41,8 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, page }: R
     ["Note", fails && isRemote ? NEEDS_STORE : undefined],
     ["Report", page],
   ];
+  // The reason for an unknown verdict may begin with a name, such as that of a function.
+  const sentence = verdict === "valid" || verdict === "invalid" ? capital(headline) : headline;
   // The question is the title of the first table.
   const titled = sections.map((each, i) => (i === 0 && question ? { ...each, title: question } : each));
   return answerLines({
@@ -50,7 +52,7 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, page }: R
       ...findingsLines(findings, isVerbose),
       isVerbose ? facts : [],
     ]),
-    verdict: label === "" ? span("strong", headline) : verdictLine(toneOf(verdict), capital(headline), label),
+    verdict: label === "" ? span("strong", headline) : verdictLine(toneOf(verdict), sentence, label),
     fields: [...(isVerbose && summary.brief === undefined ? [] : fields), ...ending],
   });
 }

@@ -196,7 +196,7 @@ describe("a suite", () => {
     writeFileSync(join(home, "mine.yaml"), SUITE);
     const { status, stdout } = suite(["mine.yaml", "--budget", "1ms", "--jobs", "1"]);
     expect(status).toBe(2);
-    expect(stdout).toContain("Nothing was run");
+    expect(stdout).toContain("nothing was run");
     expect(stdout).toMatch(/5 tests\. Raise --budget/);
     expect(stdout).toMatch(/Not tested +sound: .* and .* \(the time ran out\).*--budget/);
     expect(stdout).toMatch(/Resume +npx faultline suite --resume store\/suites\/mine\//);

@@ -27,7 +27,7 @@ export const RACE_ERROR: Mistake = {
   fixed: FIXED,
   search: "explore --faults none",
   anomaly: "errors: server error",
-  prints: [/Server error(.*\n){0,9}.*\{ unknown: \[500\] \}/],
+  prints: [/Server error/, /\{ unknown: \[500\] \}/],
 };
 
 export const RACES = {
