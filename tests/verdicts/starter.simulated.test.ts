@@ -87,7 +87,7 @@ it("a finding of a stored plan names only the settings that are no defaults", as
   const flags = "--bug follower-reads-locally -n 3 -f partition -d 5s --rate 100 -s 1 --shrink-budget 0";
   await project.check({ args: `run ${flags}`, ...stale });
   const args = "sweep --plan store/latest/plan.json --no-swarm --trials 2 --jobs 1 --shrink-budget 0 -v";
-  await project.check({ args, ...stale, prints: [/Seen with +[^=]*bug=follower-reads-locally$/m] });
+  await project.check({ args, ...stale, prints: [/seen with [^=]*bug=follower-reads-locally$/m] });
 });
 
 testCases(open, {
