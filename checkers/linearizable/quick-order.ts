@@ -37,7 +37,7 @@ class QuickSearch<State, In, Out> {
   readonly #observes: boolean[] = [];
   readonly #invoked: Int32Array;
   readonly #completed: Int32Array;
-  /** Two rings of the unplaced operations, by invocation. That of the required ones begins at n, and the other at n + 1. */
+  /** Two rings of the unplaced operations, by invocation: the required ring begins at n, and the pending ring at n + 1. */
   readonly #next: number[];
   readonly #previous: number[];
   /** Of the last choice. Choices with a lower priority are tried first. */

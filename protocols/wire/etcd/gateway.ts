@@ -21,7 +21,7 @@ const METHODS: ReadonlyMap<string | undefined, string> = new Map([
 ]);
 
 interface Call {
-  /** That of the method in gRPC. */
+  /** The path of the method in gRPC. */
   readonly path: string;
   readonly stream: number;
   readonly bodies: Record<Side, JsonStream>;

@@ -34,7 +34,7 @@ function partsOf(widths: readonly number[], keyColumns = widths.length): number[
   return parts;
 }
 
-/** In a wide table, a title of several words takes two lines. That of a scheduled fault breaks after the fault's name. */
+/** In a wide table, a title of several words takes two lines. The title of a scheduled fault breaks after the fault's name. */
 function headsOf({ columns = [], rows = [] }: Section): Text[][] {
   const whole = columns.map(titleOf);
   const widths = whole.map((title, i) => GAP.length + widest([title, ...rows.map((row) => plain(row[i]))]));
