@@ -12,7 +12,6 @@ import { parseStudy, type StudyInput } from "../campaign/tune/study.ts";
 import { tune } from "../campaigns.ts";
 import { fixed, measureOf } from "../metrics/words.ts";
 import { serveApp } from "../serve/app.ts";
-import { comparisonPage } from "../serve/comparison.ts";
 import { Replays } from "../serve/replays.ts";
 import { type Comparison, comparison, rowsIn } from "./comparison.ts";
 import { pageOfComparison, summaryOfComparison } from "./output.ts";
@@ -241,18 +240,12 @@ it("gives a stored run of a study the study's latency in its report, in serve an
     names: [],
     replays: new Replays([]),
     repeat: String,
-    compare: comparisonPage,
   });
-  const served = async (path: string, more = {}): Promise<string> => {
-    const headers = { host: "localhost", origin: "http://localhost" };
-    return (
-      await app.request(`http://localhost/runs/register/${basename(b)}/${path}`, { ...more, headers })
-    ).text();
-  };
-  const reports = [readFileSync(join(b, "report.html"), "utf8"), await served("report.html")];
-  const page = textOf(
-    await served("compare", { method: "POST", body: new URLSearchParams({ other: basename(a) }) }),
-  );
+  const served = async (path: string): Promise<string> =>
+    (await app.request(`http://localhost/${path}`, { headers: { host: "localhost" } })).text();
+  const [first, second] = [a, b].map((run) => `register/${basename(run)}`);
+  const reports = [readFileSync(join(b, "report.html"), "utf8"), await served(`runs/${second}/report.html`)];
+  const page = textOf(await served(`compare?a=${first}&b=${second}`));
   const rows = rowsIn(compareStored(a, b));
   for (const [metric, name, column] of [
     ["latency", "median latency, ms", 4],

@@ -5,8 +5,7 @@ import { extentOf, labelOf, remarksOn } from "../../findings/words.ts";
 import type { Shown } from "./summary.ts";
 
 /** A store is not committed, so what a CI job prints needs the job's files. */
-export const NEEDS_STORE =
-  'these commands need the results folder: elsewhere, download the CI artifact "store" into store/';
+export const NEEDS_STORE = 'on another machine, first download the CI artifact "store" into store/';
 
 /** It follows the name of a finding, and introduces its script. */
 export const PASTE =

@@ -68,7 +68,7 @@ it("merges the findings of a hunt, with their runs", async () => {
     ["merge", "downloads", "--shrink-budget", "0", "--json", "all.json"],
     merging,
   );
-  expect([status, stdout]).toEqual([1, expect.stringMatching(/^7 runs: /)]);
+  expect([status, stdout]).toEqual([1, expect.stringMatching(/^ {2}Runs +7 /m)]);
   const [{ stored }] = JSON.parse(readFileSync(join(merging, "all.json"), "utf8")).findings;
   expect(existsSync(join(merging, stored.report))).toBe(true);
 });
