@@ -1,5 +1,5 @@
 /** The checks that are asked for most, as functions of a history. */
-import { Budget, type Verdict } from "../core/checker.ts";
+import { Budget, STEPS, type Verdict } from "../core/checker.ts";
 import { detectFormat, recordingOf } from "../core/history/formats/format.ts";
 import { FormatError, TextSource } from "../core/history/formats/text-source.ts";
 import type { History } from "../core/history/history.ts";
@@ -11,9 +11,6 @@ import { listAppendChecker, rwRegisterChecker } from "./transactions/checker.ts"
 import type { TransactionSignature } from "./transactions/transaction.ts";
 import { watchChecker } from "./watch/checker.ts";
 import type { WatchSignature } from "./watch/signature.ts";
-
-/** Steps of a search that is given no budget: some seconds. */
-const STEPS = 20_000_000;
 
 export interface Options {
   /** Steps a search may take before the verdict is unknown. */

@@ -133,6 +133,9 @@ export interface Verdict {
 export const budgetListeners = new Set<(budget: Budget) => void>();
 const STEPS_PER_REPORT = 250_000;
 
+/** Steps of a search that is given no budget: some seconds. */
+export const STEPS = 20_000_000;
+
 /**
  * The number of steps that a search may take. Unlike a limit in seconds, it gives the same verdict on every machine.
  *

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { parsePlan } from "../systems/plan.ts";
-import { parse, suggestion } from "./plan.ts";
+import { suggestion } from "./names.ts";
+import { parse } from "./plan.ts";
 import { UsageError } from "./usage-error.ts";
 
 describe("a plan", () => {

@@ -4,12 +4,14 @@
  */
 
 import { z } from "zod";
+import { STEPS } from "./checker.ts";
 import { effectOf, type Fault, takesShape } from "./fault.ts";
 import { faultCall } from "./history/fault-call.ts";
 import { fields } from "./history/fault-spans.ts";
 import { groupBy } from "./history/group.ts";
 import { isObject } from "./history/json.ts";
 import type { Json } from "./history/op.ts";
+import { suggestion } from "./names.ts";
 import { between, int, positive, share } from "./plan/bounds.ts";
 import { Case } from "./plan/case.ts";
 import { declaredFields, type Facts, marks, ROLES, seconds, setting, spelled } from "./plan/facts.ts";
@@ -380,7 +382,7 @@ export const PlanFields = declaredFields({
     "a planted bug to switch on",
   ),
   budget: setting("size")(
-    spelled("number", z.number().int().positive().max(Number.MAX_SAFE_INTEGER)).default(20_000_000),
+    spelled("number", z.number().int().positive().max(Number.MAX_SAFE_INTEGER)).default(STEPS),
     "steps each checker may take before its verdict is unknown",
   ),
   failFast: setting("course")(
@@ -621,33 +623,4 @@ function bare(schema: unknown): unknown {
   const wrapped =
     schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodOptional;
   return wrapped ? bare(schema.unwrap()) : schema;
-}
-
-/** Suggests what was meant by `name`: the names that are one or two typos away, or else all of them. */
-export function suggestion(name: string, names: readonly string[]): string {
-  const close = nearNames(name, names);
-  if (close.length > 0) return `did you mean ${close.join(" or ")}?`;
-  return names.length === 1 ? `there is only ${names[0]}` : `there are ${names.join(", ")}`;
-}
-
-/** The names that are one or two typos away from `name`. */
-export function nearNames(name: string, names: readonly string[]): string[] {
-  // A long name may have two typos, and a short one may have one. Another digit is not a typo: n9 is not n1.
-  const slips = name.length > 3 ? 2 : 1;
-  return names.filter((candidate) => !/\d$/.test(name) && distance(candidate, name) <= slips);
-}
-
-/** The Levenshtein distance, ignoring case. */
-function distance(a: string, b: string): number {
-  const [left, right] = [a.toLowerCase(), b.toLowerCase()];
-  let row = Array.from({ length: right.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= left.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= right.length; j++) {
-      const change = (row[j - 1] as number) + (left[i - 1] === right[j - 1] ? 0 : 1);
-      next.push(Math.min(change, (row[j] as number) + 1, (next[j - 1] as number) + 1));
-    }
-    row = next;
-  }
-  return row[right.length] as number;
 }

@@ -4,7 +4,8 @@ import { quote } from "shlex";
 import type { Backend } from "../core/backend.ts";
 import type { Checker } from "../core/checker.ts";
 import type { Fault } from "../core/fault.ts";
-import { type Plan, suggestion } from "../core/plan.ts";
+import { lookUp, suggestion } from "../core/names.ts";
+import type { Plan } from "../core/plan.ts";
 import { InvalidSetting, UsageError } from "../core/usage-error.ts";
 import type { WorkloadFactory } from "../core/workload.ts";
 import { faults } from "../nemesis/index.ts";
@@ -72,20 +73,6 @@ export const builtins: Registry = {
  */
 export function isNative(system: SystemDefinition): boolean {
   return system === raftkv || system === etcd;
-}
-
-/** Looks up a name. Throws a UsageError that lists the known names, the closest first. */
-export function lookUp<T extends { readonly name: string }>(
-  kind: string,
-  name: string,
-  items: readonly T[],
-): T {
-  const found = items.find((item) => item.name === name);
-  if (found !== undefined) return found;
-  const names = [...new Set(items.map((item) => item.name))];
-  throw new InvalidSetting(
-    `${kind} ${name === "" ? "without a name" : name} is unknown; ${suggestion(name, names)}`,
-  );
 }
 
 /** The system of this name, or the default one. Throws UsageError. */

@@ -7,9 +7,17 @@ import { basename, dirname, relative, resolve } from "node:path";
 import type { Plugin } from "esbuild";
 import { slashed } from "../cluster/files.ts";
 
-/** The module that imports the code of a run. Commands also share the code that reads flags and prints results. */
-const codeOfRun = (target: string): string =>
-  resolve(target.startsWith("src/cli/commands/") ? "src/cli/commands/run/run.ts" : "src/run/shrunk-run.ts");
+/** These modules load the code of a run only when they need it. */
+const LIGHT = ["src/cli/command-line.ts", "src/cli/commands/store/check.ts", "reports/explain/story.ts"];
+
+/** The modules that a target is used with. Commands also share the code that reads flags and prints results. */
+function companionsOf(target: string): readonly string[] {
+  if (LIGHT.includes(target)) return LIGHT.slice(0, LIGHT.indexOf(target));
+  return target.startsWith("src/cli/commands/")
+    ? ["src/cli/command-line.ts", "src/cli/commands/run/run.ts"]
+    : ["src/run/shrunk-run.ts"];
+}
+
 /** These modules work without the code of a run, and so does what they import. */
 const INDEPENDENT = /^(cluster\/docker\/probe|src\/cli\/commands\/etcd\/kv|systems\/raftkv\/server\/)/;
 
@@ -25,7 +33,9 @@ export const largeChunks: Plugin = {
       return isIndependent ? undefined : { path: target, namespace: "with-run" };
     });
     onLoad({ filter: /./, namespace: "with-run" }, ({ path }) => ({
-      contents: `import ${JSON.stringify(codeOfRun(path))}; export * from "./${basename(path)}";`,
+      contents: `${companionsOf(path)
+        .map((each) => `import ${JSON.stringify(resolve(each))};`)
+        .join("")} export * from "./${basename(path)}";`,
       resolveDir: resolve(dirname(path)),
     }));
   },

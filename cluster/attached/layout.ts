@@ -1,7 +1,8 @@
 /** Maps the endpoints to the nodes of a plan. */
 import type { NodeId } from "../../core/history/op.ts";
+import { suggestion } from "../../core/names.ts";
 import { withReplicas } from "../../core/plan/services.ts";
-import { type Plan, type PlanInput, suggestion } from "../../core/plan.ts";
+import type { Plan, PlanInput } from "../../core/plan.ts";
 import { completePlan } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { entryOf, type Service, servicesOf } from "../services/services.ts";

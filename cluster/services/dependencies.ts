@@ -1,8 +1,8 @@
 /** Finds the dependencies between services: those that are declared, or else the addresses that each program reads. */
 import { unlessThrown } from "../../core/attempt.ts";
 import type { NodeId } from "../../core/history/op.ts";
+import { suggestion } from "../../core/names.ts";
 import type { ServiceAddresses } from "../../core/plan/services.ts";
-import { suggestion } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemOfServices } from "./definition.ts";

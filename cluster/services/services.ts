@@ -4,8 +4,9 @@
  */
 
 import type { NodeId } from "../../core/history/op.ts";
+import { suggestion } from "../../core/names.ts";
 import { nodesOf, replicaNames, type ServiceAddresses, type ServiceNodes } from "../../core/plan/services.ts";
-import { type Plan, suggestion } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
 import { type ClientContext, optionsOf, type ServiceContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { providedAbilities } from "./admin/provided.ts";

@@ -1,8 +1,9 @@
 /** The field `services` of a plan: for each service, its replicas and its own options. */
 
+import { suggestion } from "../../core/names.ts";
 import { merged } from "../../core/plan/layers.ts";
 import { nodesOf } from "../../core/plan/services.ts";
-import { type Plan, type PlanInput, suggestion } from "../../core/plan.ts";
+import type { Plan, PlanInput } from "../../core/plan.ts";
 import { parseOptions } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServiceBase, SystemOfServices } from "./definition.ts";

@@ -4,7 +4,8 @@
  */
 import { z } from "zod";
 import type { NodeId } from "../../core/history/op.ts";
-import { type Plan, suggestion, type Version } from "../../core/plan.ts";
+import { suggestion } from "../../core/names.ts";
+import type { Plan, Version } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { NodeContext, RealSystem } from "./program.ts";

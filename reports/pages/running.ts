@@ -1,10 +1,11 @@
 /** The report of a real run that is still going on. It has the time axis, but no single operation, so it stays small. */
+
 import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { CheckedSoFar } from "../../core/runner/tasks.ts";
 import { sceneOf } from "../explain/scene.ts";
 import { htmlDocument } from "../html/document.ts";
-import { counted, lasting } from "../html/format.ts";
+import { lasting } from "../html/format.ts";
 import { heading, notice } from "../html/frame.ts";
 import { Html, html, shortened } from "../html/html.ts";
 import { pageScript } from "../html/script.ts";
@@ -12,6 +13,7 @@ import { safeColour, styleSheet } from "../html/style.ts";
 import { viewerData } from "../viewer/data.ts";
 import { VIEWER_STYLE } from "../viewer/style.ts";
 import { viewer } from "../viewer/viewer.ts";
+import { describeChecked } from "./checked-so-far.ts";
 import { runTiles } from "./figures.ts";
 import { barOf, extentOf } from "./origin.ts";
 
@@ -28,12 +30,6 @@ export interface RunningState {
   readonly faults: readonly { readonly fault: string; readonly colour: string | undefined }[];
   /** Sentences on outages, and on what the checks or the plots leave out. */
   readonly warnings: readonly string[];
-}
-
-/** "checked 2400 operations (the first 48 s)" */
-export function describeChecked({ operations, until, undecided }: CheckedSoFar): string {
-  const except = undecided.length === 0 ? "" : `, except for ${undecided.join(", ")}`;
-  return `checked ${counted(operations, "operation")} (the first ${lasting(until)}${except})`;
 }
 
 export function renderRunning(run: FinishedRun, state: RunningState): string {

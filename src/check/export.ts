@@ -14,8 +14,8 @@ import { fillOutput } from "../store/outputs/output-file.ts";
 import { requireReplaceable } from "../store/outputs/replaceable.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import { openHistory } from "./input.ts";
-import { requireOtherFile } from "./page.ts";
-import { type CheckFlags, type CheckRequest, warnOfUnused } from "./request.ts";
+import { requireOtherFile } from "./page-file.ts";
+import { type CheckFlags, type CheckRequest, type OpenProject, warnOfUnused } from "./request.ts";
 
 /** By format. */
 export const printers: { readonly [format: string]: (origin: Origin) => (event: Op) => string } = {
@@ -36,7 +36,7 @@ export const printers: { readonly [format: string]: (origin: Origin) => (event: 
 function ownHistory(
   run: RunDirectory,
   secrets: Secrets,
-  { project, gate, warn, format }: ExportFlags & CheckRequest,
+  { project, gate, warn, format }: ExportFlags & CheckRequest & OpenProject,
 ): {
   readonly history: History;
   readonly origin: Origin;
@@ -96,14 +96,14 @@ export interface ExportFlags extends CheckFlags {
   readonly output?: string;
 }
 
-/** To the file `output`, or else to `show`. Throws UsageError. */
-export function exportHistory(
+/** To the file `output`, or else to `show`. Rejects with UsageError. */
+export async function exportHistory(
   path: string,
   flags: ExportFlags & CheckRequest,
   show: (text: string) => void,
-): void {
+): Promise<void> {
   const { warn } = flags;
-  const input = openHistory(path, flags);
+  const input = await openHistory(path, flags);
   if (flags.output !== undefined) {
     requireOtherFile(flags.output, "--output", input.name);
     requireWritable("--output", flags.output);
@@ -113,7 +113,9 @@ export function exportHistory(
   if (input.run !== undefined) warnOfUnused(flags, ["nil"], "in a run, nil means empty");
   const secrets = declaredSecrets();
   const { history, origin, torn } =
-    input.run === undefined ? input.read() : ownHistory(input.run, secrets, flags);
+    input.run === undefined
+      ? input.read()
+      : ownHistory(input.run, secrets, { ...flags, ...(await flags.openProject()) });
   if (torn) warn(`${input.name} ends in the middle of a line, which is left out`);
   const print = (printers[flags.format] as (typeof printers)[string])(masked(origin, secrets));
   const fill = (write: (text: string) => void): void => {

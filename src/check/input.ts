@@ -4,7 +4,7 @@ import { journal } from "../../core/history/formats/format.ts";
 import { isStandardInput } from "../store/file-pieces.ts";
 import { type HistoryFile, readHistory } from "../store/history-file.ts";
 import { locateHistory } from "../store/history-location.ts";
-import { RunDirectory } from "../store/run-directory.ts";
+import type { RunDirectory } from "../store/run-directory.ts";
 import { type CheckRequest, warnOfUnused } from "./request.ts";
 
 export interface HistoryInput {
@@ -17,10 +17,13 @@ export interface HistoryInput {
   read(): HistoryFile;
 }
 
-/** Throws UsageError. */
-export function openHistory(path: string, flags: CheckRequest): HistoryInput {
+/** Rejects with UsageError. */
+export async function openHistory(path: string, flags: CheckRequest): Promise<HistoryInput> {
   const { path: file, directory, others = 0 } = locateHistory(path);
-  const run = directory === undefined ? undefined : RunDirectory.find(directory);
+  const run =
+    directory === undefined
+      ? undefined
+      : (await import("../store/run-directory.ts")).RunDirectory.find(directory);
   const notes =
     others === 0 ? [] : [`Only the latest of the ${others + 1} tests in ${path} is read: ${directory}.`];
   if (run !== undefined)

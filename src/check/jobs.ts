@@ -2,15 +2,13 @@
 
 import { type Checker, type Divisible, isDivisible, type PartialCheck } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
-import { closePool, workerPool } from "../campaign/executor/pool.ts";
-import type { CheckRequest } from "./request.ts";
 import type { SettleTask } from "./settle-task.ts";
-import { type CheckerSource, checkersOf } from "./source.ts";
+import type { CheckerSource } from "./source.ts";
 
 /** How many steps are taken before threads are started. That is some tenths of a second. */
 const PATIENCE = 200_000;
 
-interface Work extends Partial<Pick<CheckRequest, "project" | "sources">> {
+interface Work {
   readonly history: History;
   readonly source: CheckerSource;
   /** Those of the source come first. */
@@ -23,15 +21,10 @@ interface Work extends Partial<Pick<CheckRequest, "project" | "sources">> {
  */
 export async function withHelp(work: Work, steps: number, jobs: number): Promise<readonly Checker[]> {
   if (jobs < 2 || "checker" in work.source) return work.checkers;
-  const divisible = checkersOf(work.source, work.project).length;
   const helped: Checker[] = [];
   for (const [i, checker] of work.checkers.entries()) {
     const share = Math.floor(steps / work.checkers.length);
-    helped.push(
-      i < divisible && isDivisible(checker)
-        ? await help(checker, { ...work, position: i, share, jobs })
-        : checker,
-    );
+    helped.push(isDivisible(checker) ? await help(checker, { ...work, position: i, share, jobs }) : checker);
   }
   return helped;
 }
@@ -55,10 +48,8 @@ async function help(checker: Divisible, share: Share): Promise<Checker> {
   return { name: checker.name, check: (_, budget) => partial.verdict(budget) };
 }
 
-async function settle(
-  partial: PartialCheck,
-  { sources = {}, source, position, share, jobs }: Share,
-): Promise<void> {
+async function settle(partial: PartialCheck, { source, position, share, jobs }: Share): Promise<void> {
+  const { closePool, workerPool } = await import("../campaign/executor/pool.ts");
   const { open, size } = partial;
   const threads = Math.min(jobs, open.length);
   const pool = workerPool("src/check/check-worker", threads);
@@ -68,7 +59,7 @@ async function settle(
     for (const part of waiting) {
       const { object } = part;
       const excerpt = part.excerpt();
-      const task: SettleTask = { sources, source, checker: position, object, excerpt, steps };
+      const task: SettleTask = { source, checker: position, object, excerpt, steps };
       try {
         partial.settle(object, await pool.run(task));
       } catch {

@@ -37,11 +37,6 @@ const METHODS = [
 /** The fields of the models that Faultline itself makes, which a file may export or extend. */
 const SHORTCUTS = ["direct", "asRegister", "limitedStep"];
 
-/** Whether `--model` names a file. The name of a built-in model has neither dot nor slash. */
-export function isModelFile(model: string): boolean {
-  return /[./\\]/.test(model);
-}
-
 /** Rejects with UsageError. */
 export async function loadModel(given: string): Promise<ModelFile> {
   const file = ENDINGS.map((ending) => given + ending).find((path) =>

@@ -20,11 +20,16 @@ export interface CheckFlags extends ReadFlags {
   readonly jobs?: string;
 }
 
-export interface CheckRequest extends CheckFlags {
+export interface OpenProject {
   readonly project: Project;
   /** The files from which worker threads load the project. */
   readonly sources: Sources;
   readonly gate: Gate;
+}
+
+export interface CheckRequest extends CheckFlags {
+  /** A check against a model does not call this function, since loading the project takes longer than most checks. */
+  openProject(): Promise<OpenProject>;
   /** The model in the file that `--model` names. */
   readonly modelFile?: ModelFile;
   warn(message: string): void;
@@ -33,4 +38,9 @@ export interface CheckRequest extends CheckFlags {
 /** Warns of each of these flags that is given. */
 export function warnOfUnused(request: CheckRequest, names: readonly (keyof CheckFlags)[], why: string): void {
   for (const name of names) if (request[name] !== undefined) request.warn(`--${name} has no effect: ${why}`);
+}
+
+/** Whether `--model` names a file. The name of a built-in model has neither a dot nor a slash. */
+export function isModelFile(model: string): boolean {
+  return /[./\\]/.test(model);
 }

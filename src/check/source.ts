@@ -3,19 +3,20 @@
 import { type Conventions, specifications } from "../../checkers/catalogue/catalogue.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Allowances } from "../../core/history/formats/origin.ts";
+import { lookUp } from "../../core/names.ts";
 import type { Plan } from "../../core/plan.ts";
-import { builtins, lookUp } from "../registry.ts";
-import { checkersOfPlan } from "../run/assemble.ts";
+import type { Sources } from "../project/load.ts";
 
-export type CheckerSource =
-  | { readonly plan: Plan; readonly allowances?: Allowances }
+export type ModelSource =
   | { readonly model: string; readonly conventions: Conventions }
   /** The checker of a model from a file, which cannot be sent to a thread. */
   | { readonly checker: Checker };
 
-/** Those of the plan's workload, or that of the model. */
-export function checkersOf(source: CheckerSource, project = builtins): readonly Checker[] {
+/** A plan stands for the checkers of its workload, in the project of these sources. */
+export type CheckerSource =
+  ModelSource | { readonly plan: Plan; readonly sources: Sources; readonly allowances?: Allowances };
+
+export function checkersOf(source: ModelSource): readonly Checker[] {
   if ("checker" in source) return [source.checker];
-  if ("plan" in source) return checkersOfPlan(source.plan, project, source.allowances).workload;
   return [lookUp("model", source.model, specifications).checker(source.conventions)];
 }

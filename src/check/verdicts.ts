@@ -26,7 +26,7 @@ import { type InitialState, initialState, mayRewriteInitialValue } from "./initi
 import { initialValuesIn } from "./initial-values.ts";
 import { withHelp } from "./jobs.ts";
 import type { CheckFlags, CheckRequest } from "./request.ts";
-import { type CheckerSource, checkersOf } from "./source.ts";
+import { checkersOf, type ModelSource } from "./source.ts";
 
 export interface Checked {
   readonly validity: Validity;
@@ -77,10 +77,10 @@ async function checkWithin(
   given: Case,
   budget: Budget,
   jobs: number,
-  { project, sources, ignore, consistency }: CheckRequest,
+  { ignore, consistency }: CheckRequest,
 ): Promise<Checked> {
   const check = async (work: Case, steps: Budget): Promise<readonly Verdict[]> => {
-    const helped = await withHelp({ ...work, project, sources }, steps.total, jobs);
+    const helped = await withHelp(work, steps.total, jobs);
     return work.claimed === undefined
       ? checkAll(helped, work.history, steps)
       : checkClaimed(work, helped, steps);
@@ -163,7 +163,7 @@ function sourceOf(
   { specification, conventions }: ModelCase,
   other: Partial<Conventions>,
   model = specification.name,
-): CheckerSource {
+): ModelSource {
   return { model, conventions: { ...conventions, ...other } };
 }
 
@@ -284,9 +284,9 @@ function hints(model: ModelCase, history: History, verdict: Verdict): readonly s
       `Model ${name} assumed that versions count from 0, but no earlier change explains the first version, ${version}. If the register was changed before the test, subtract its initial version from all versions.`,
     ];
   if (history.columns.length > HINTS.operations) return isEmpty ? [assumption] : [];
-  const under = (source: CheckerSource): Verdict | undefined =>
+  const under = (source: ModelSource): Verdict | undefined =>
     checkAll(checkersOf(source), history, new Budget(HINTS.steps))[0];
-  const holds = (source: CheckerSource): boolean => under(source)?.validity === "valid";
+  const holds = (source: ModelSource): boolean => under(source)?.validity === "valid";
   const found: string[] = [];
   if (converging !== undefined && holds(sourceOf(model, {}, converging)))
     found.push(`If reads may lag behind, it is valid: --model ${converging}`);

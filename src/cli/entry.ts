@@ -13,7 +13,7 @@ import { assertionMessage } from "../../core/result/assertions/thrown.ts";
 import { CutShort } from "../../core/runtime/cutoff.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { Interrupted } from "../campaign/progress.ts";
-import { UnfinishedStudy } from "../campaign/tune/unfinished.ts";
+import { UnfinishedStudy } from "../campaign/tune/too-few-runs.ts";
 import { thrownByProject } from "../project/thrown.ts";
 import { reportOmissionsTo } from "../run/best-effort.ts";
 import { renderHeldReports } from "../run/held-reports.ts";

@@ -32,13 +32,13 @@ if (guard !== null) forwardOutput();
 
 /** The action of a command whose first argument is a history. */
 export function guardingHeap<Flags>(
-  action: (path: string, flags: Flags) => void | Promise<void>,
+  action: (path: string, flags: Flags, command: Command) => void | Promise<void>,
 ): (path: string, flags: Flags, command: Command) => Promise<void> {
-  return async (path, flags, { parent }) => {
+  return async (path, flags, command) => {
     // A command without a parent was not started by the command line, which a worker would run again.
-    if (guard === null && parent !== null && mayFillHeap(path))
+    if (guard === null && command.parent !== null && mayFillHeap(path))
       return runInWorker(isStandardInput(path) ? "standard input" : path);
-    return action(path, flags);
+    return action(path, flags, command);
   };
 }
 

@@ -49,6 +49,22 @@ it.each([
   expect(files.length).toBeLessThan(120);
 });
 
+it("checks a file against a model without the project and the code of a run", () => {
+  const events = [
+    ["invoke", "write", 1],
+    ["ok", "write", 1],
+    ["invoke", "read", null],
+    ["ok", "read", 2],
+  ].map(([type, f, value]) => JSON.stringify({ process: 0, type, f, value }));
+  writeFileSync(join(cwd, "history.jsonl"), events.join("\n"));
+  const { modules, stdout } = loadedBy(...MAIN, "check", "history.jsonl");
+  expect(stdout).toContain("INVALID");
+  expect(modules).toContain("checkers/linearizable/checker.ts");
+  expect(
+    modules.filter((path) => /^(src\/registry|core\/runner\/run\.ts|systems\/|workloads\/)/.test(path)),
+  ).toEqual([]);
+});
+
 it("loads a deferred library for an export that is synchronous", () => {
   const program = `import { z } from ${JSON.stringify(new URL("../../dist/src/index.js", import.meta.url))};
     z.config(z.locales.fr());

@@ -73,8 +73,8 @@ const GROUPS: { readonly [heading: string]: Loaders } = {
 /** Commands that never run a project's code, and those that are about the built-in store alone. */
 const WITHOUT_CODE = ["accept", "retire", "init", "compare", "compat", "export", "preflight", "kv"];
 const BUILT_IN = ["demo", "repro"];
-/** The commands for a cluster that is up need no project, so `up` opens it only to start a cluster, and `save` only for a run. */
-const OPENING_ITSELF = ["up", "save"];
+/** `up` needs the project only to start a cluster, `save` only for a run, and `check` only for the checkers of a workload. */
+const OPENING_ITSELF = ["up", "save", "check"];
 
 /**
  * What a terminal shows while the command of these words has nothing more exact to say. A node of the built-in store

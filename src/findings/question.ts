@@ -2,11 +2,12 @@
 
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { unlessThrown } from "../../core/attempt.ts";
+import { lookUp } from "../../core/names.ts";
 import { settingsOf } from "../../core/plan/hints.ts";
 import { merged } from "../../core/plan/layers.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Project } from "../project/config.ts";
-import { isDeterministic, lookUp, systemOf } from "../registry.ts";
+import { isDeterministic, systemOf } from "../registry.ts";
 import { assumedFor, type FoundBy, limitsOf } from "./found-by.ts";
 import { readPlan, type Terms } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";

@@ -7,7 +7,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { type Resolved, resolveNames } from "../run/assemble.ts";
 import type { Replayable } from "../run/replay.ts";
-import { seconds } from "../settings/spellings.ts";
+import { seconds } from "../settings/numbers.ts";
 import { chosenStep, type InspectFlags, stepsIn } from "./inspect.ts";
 
 export interface ExecFlags extends Pick<InspectFlags, "at" | "step" | "on"> {

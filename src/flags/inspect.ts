@@ -7,8 +7,7 @@ import type { Project } from "../project/config.ts";
 import { type Resolved, resolveNames } from "../run/assemble.ts";
 import type { Replayable } from "../run/replay.ts";
 import { guestsOf, type StepStop, stepsOf } from "../run/stops.ts";
-import { natural } from "../settings/numbers.ts";
-import { seconds } from "../settings/spellings.ts";
+import { natural, seconds } from "../settings/numbers.ts";
 
 export interface InspectFlags {
   readonly inspect?: boolean;

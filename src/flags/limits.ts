@@ -2,8 +2,7 @@
 import { availableParallelism } from "node:os";
 import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS } from "../settings/limits.ts";
-import { natural } from "../settings/numbers.ts";
-import { seconds } from "../settings/spellings.ts";
+import { natural, seconds } from "../settings/numbers.ts";
 
 /** What `--budget` and `--steps` say where a bare number of `--budget` is steps. `time` is in seconds. Throws UsageError. */
 export function budgetIn({ budget, steps }: { readonly budget?: string; readonly steps?: string }): {

@@ -13,7 +13,8 @@ import { KINDS } from "../reopen/campaigns.ts";
 import { locate } from "../reopen/pages.ts";
 import { reportOmission } from "../run/best-effort.ts";
 import { quote } from "../run/repeat-line.ts";
-import { NOUNS, namesBelow, problemsOn } from "../store/campaign-files.ts";
+import { namesBelow, problemsOn } from "../store/campaign-files.ts";
+import { NOUNS } from "../store/campaign-names.ts";
 import { locateHistory } from "../store/history-location.ts";
 
 export interface Subject {

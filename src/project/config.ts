@@ -2,7 +2,8 @@
 import type { Attachment } from "../../cluster/attached/definition.ts";
 import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
-import { PlanFields, suggestion } from "../../core/plan.ts";
+import { suggestion } from "../../core/names.ts";
+import { PlanFields } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";

@@ -3,11 +3,12 @@
 import { existsSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { code } from "../../cluster/installation.ts";
+import { lookUp } from "../../core/names.ts";
 import { declareSettings } from "../../core/secrets/declared.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import type { Attaching } from "../attached/backend.ts";
-import { builtins, lookUp } from "../registry.ts";
+import { builtins } from "../registry.ts";
 import { exampleAdvice } from "../store/settings-file.ts";
 import { type Config, type Project, projectOf } from "./config.ts";
 import type { Importer } from "./importer.ts";

@@ -1,7 +1,7 @@
 /** Validates the services of a user's system, which may be untyped JavaScript or YAML. */
 
+import { suggestion } from "../../core/names.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
-import { suggestion } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { partitionShapes, targets } from "../../nemesis/targets.ts";
 import type { ServiceDefinition, SystemDefinition } from "../../systems/define.ts";

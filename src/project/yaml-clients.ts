@@ -1,8 +1,9 @@
 /** The `clients` of a YAML system: programs that run on the tester in the folder of the file, or the built-in client of etcd. */
 import { z } from "zod";
 import { addressesOf, entryOf, servicesOf } from "../../cluster/services/services.ts";
+import { suggestion } from "../../core/names.ts";
 import { replicaNumber } from "../../core/plan/services.ts";
-import { type Plan, parse, suggestion } from "../../core/plan.ts";
+import { type Plan, parse } from "../../core/plan.ts";
 import type { ClientContext, ServiceContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";

@@ -2,7 +2,8 @@
 import { Liquid } from "liquidjs";
 import { z } from "zod";
 import type { NumberedPeer, ServiceNodeContext } from "../../cluster/services/program.ts";
-import { parse, suggestion } from "../../core/plan.ts";
+import { suggestion } from "../../core/names.ts";
+import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
 export type Variables = { readonly [name: string]: unknown };

@@ -19,7 +19,8 @@ import { pageOfTuning } from "../campaign/tune/page/page.ts";
 import { headlineOf } from "../compare/headline.ts";
 import type { TrackedFinding } from "../findings/finding.ts";
 import type { Project } from "../project/config.ts";
-import { CampaignFiles, type JsonFile, NOUNS } from "../store/campaign-files.ts";
+import { CampaignFiles, type JsonFile } from "../store/campaign-files.ts";
+import { NOUNS } from "../store/campaign-names.ts";
 import { begun } from "../store/run-list.ts";
 
 export interface Kind<Stored = object> extends Listing<Stored> {

@@ -19,6 +19,7 @@ import type { Checker, Verdict } from "../../core/checker.ts";
 import { isPowerLoss } from "../../core/fault.ts";
 import type { Allowances } from "../../core/history/formats/origin.ts";
 import type { NodeId, Signature } from "../../core/history/op.ts";
+import { lookUp } from "../../core/names.ts";
 import type { Place, Stage } from "../../core/place.ts";
 import { isFaultlessRace } from "../../core/plan/case.ts";
 import { survivesPowerLoss } from "../../core/plan/hints.ts";
@@ -59,7 +60,6 @@ import {
   connectorOf,
   faultsFor,
   isDeterministic,
-  lookUp,
   type Registry,
   systemOf,
   workloadOf,

@@ -1,10 +1,10 @@
 /** `run` of the public API: a test that was put together by hand gets the guards and checkers of the command line. */
-import { suggestion } from "../../core/plan.ts";
+import { lookUp, suggestion } from "../../core/names.ts";
 import { type Run, run as runAsGiven, type Sink, type Test } from "../../core/runner/run.ts";
 import { stagesOf } from "../../core/runner/stage-lists.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { builtins, lookUp } from "../registry.ts";
+import { builtins } from "../registry.ts";
 import { warnIfStale } from "../store/stale-build.ts";
 import { checkersFor } from "./assemble.ts";
 import { FaultTable } from "./fault-table.ts";

@@ -5,16 +5,10 @@ import { withFittingAdvice } from "../../cluster/simulator/programs/launch.ts";
 import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Fault } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { IDLE, type NodeId } from "../../core/history/op.ts";
+import { lookUp, suggestion } from "../../core/names.ts";
 import type { Place } from "../../core/place.ts";
 import type { ServiceNodes } from "../../core/plan/services.ts";
-import {
-  awaitedEvents,
-  CONCLUDE,
-  type Plan,
-  type ScriptedCall,
-  statedFaultCalls,
-  suggestion,
-} from "../../core/plan.ts";
+import { awaitedEvents, CONCLUDE, type Plan, type ScriptedCall, statedFaultCalls } from "../../core/plan.ts";
 import { restartsByPowerLoss } from "../../core/script/play.ts";
 import { CONDITIONS, ROLES } from "../../core/script/steps.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -26,7 +20,6 @@ import { requireZone } from "../../nemesis/network/zone.ts";
 import { namesZone, partitionShapes, serviceTargets, targets, ZONE } from "../../nemesis/targets.ts";
 import { requireValue } from "../../nemesis/values.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
-import { lookUp } from "../registry.ts";
 import type { FaultRow, FaultTable } from "./fault-table.ts";
 import { requireRegions } from "./guards/region-guards.ts";
 import { requireSteps } from "./guards/step-guards.ts";

@@ -21,7 +21,7 @@ import { renderReport } from "../../reports/pages/run.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Project } from "../project/config.ts";
 import { explainerOf, isDeterministic } from "../registry.ts";
-import { campaignName } from "../store/campaign-files.ts";
+import { campaignName } from "../store/campaign-names.ts";
 import { commitName } from "../store/commit.ts";
 import { numbered } from "../store/formats.ts";
 import { readLines } from "../store/history-file.ts";

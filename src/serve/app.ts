@@ -25,7 +25,7 @@ import { builtins } from "../registry.ts";
 import { problemOfCampaign } from "../reopen/campaigns.ts";
 import { currentPage } from "../reopen/pages.ts";
 import { quote } from "../run/repeat-line.ts";
-import { NOUNS } from "../store/campaign-files.ts";
+import { NOUNS } from "../store/campaign-names.ts";
 import { REPORT } from "../store/night-reports.ts";
 import { filesOf, irregularFile, type StoredFile, streamOf } from "../store/run-files.ts";
 import { RunList } from "../store/run-list.ts";

@@ -16,7 +16,8 @@ import { campaignsBelow, KINDS, problemOfCampaign } from "../reopen/campaigns.ts
 import { storedSummary } from "../reopen/pages.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { quote } from "../run/repeat-line.ts";
-import { CampaignFiles, keptIn, NOUNS, namesBelow } from "../store/campaign-files.ts";
+import { CampaignFiles, keptIn, namesBelow } from "../store/campaign-files.ts";
+import { NOUNS } from "../store/campaign-names.ts";
 import { address, addressOf, linksOf } from "./addresses.ts";
 import { findingsOverNights } from "./findings.ts";
 import { nightsOf } from "./nights.ts";

@@ -1,14 +1,14 @@
 /** Translates Maelstrom's settings into a plan. */
 import { consistencyModels, consistencyName } from "../../checkers/transactions/bounded-models.ts";
 import type { Json } from "../../core/history/op.ts";
+import { lookUp } from "../../core/names.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { NAME } from "../../systems/maelstrom/options.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { maelstromWorkloads } from "../../workloads/maelstrom/index.ts";
-import { lookUp } from "../registry.ts";
-import { natural, number } from "./numbers.ts";
-import { type Complete, faultList, planOf, seconds, threads } from "./spellings.ts";
+import { natural, number, seconds } from "./numbers.ts";
+import { type Complete, faultList, planOf, threads } from "./spellings.ts";
 import { parseSettings } from "./text.ts";
 
 type Warn = (message: string) => void;

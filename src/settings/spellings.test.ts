@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { PlanFields } from "../../core/plan.ts";
-import { planOf, SPELLINGS, seconds } from "./spellings.ts";
+import { seconds } from "./numbers.ts";
+import { planOf, SPELLINGS } from "./spellings.ts";
 
 it.each([
   ["90", 90],

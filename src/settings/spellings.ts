@@ -6,9 +6,9 @@ import { isObject } from "../../core/history/json.ts";
 import { type Spelling, spelledPaths } from "../../core/plan/facts.ts";
 import { flattened, merged, nested, type Settings, settingAt } from "../../core/plan/layers.ts";
 import { PlanFields, type PlanInput, withSetting } from "../../core/plan.ts";
-import { sumOf } from "../../core/statistics.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, tooDeep } from "./limits.ts";
+import { seconds } from "./numbers.ts";
 import {
   changesSchedule,
   requireSchedule,
@@ -19,32 +19,7 @@ import { withoutForeignOptions } from "./workload-options.ts";
 
 export type { Settings };
 
-const MILLISECONDS: Settings = {
-  ms: 1,
-  s: 1_000,
-  sec: 1_000,
-  m: 60_000,
-  min: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
 export const NUMBER = /^-?\d+(\.\d+)?$/;
-export const TIME_PART = /(\d+(?:\.\d+)?) ?(ms|min|sec|[smhd]) ?/gy;
-
-/** "90", "90s", "1.5m", "1m30s", "250ms" as seconds. Throws UsageError that begins with `name`. */
-export function seconds(name: string, text: string): number;
-export function seconds(name: string, text: string | undefined): number | undefined;
-export function seconds(name: string, text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
-  const parts = [...text.matchAll(TIME_PART)];
-  if (text === "" || parts.map(([part]) => part).join("") !== text)
-    throw new UsageError(`${name}: ${text} is not a time; write 250ms, 60s, 5m or 1h`);
-  const total = sumOf(parts.map(([, count, unit = ""]) => Number(count) * Number(MILLISECONDS[unit])));
-  // Rounds to the nanosecond, so that 1.1h is exactly 3960.
-  return Math.round(total * 1e6) / 1e9;
-}
-
 /** "10", or "2n" for two per node. Throws UsageError that begins with `name`. */
 export function threads(name: string, text: string, nodes: number): number {
   const match = /^(\d+)(n?)$/.exec(text);

@@ -8,7 +8,7 @@ import type { LiveRun } from "../../core/runner/tasks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { faultLabel } from "../../reports/explain/fault-effects.ts";
 import { counted } from "../../reports/html/format.ts";
-import { describeChecked } from "../../reports/pages/running.ts";
+import { describeChecked } from "../../reports/pages/checked-so-far.ts";
 
 /** The rate is the mean over this time. */
 const RATE_WINDOW = 2 * SECOND;

@@ -3,8 +3,9 @@
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Ability } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
+import { suggestion } from "../../../core/names.ts";
 import { nodesOf, providedBy } from "../../../core/plan/services.ts";
-import { awaitedEvents, type Plan, suggestion } from "../../../core/plan.ts";
+import { awaitedEvents, type Plan } from "../../../core/plan.ts";
 import { completePlan, optionsOf } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { eventsOf } from "../../services/admin/provided.ts";

@@ -2,10 +2,11 @@
 
 import { setMaxListeners } from "node:events";
 import { z } from "zod";
+import { lookUp } from "../../../core/names.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { hasAccepted, type Scope, scopeOf } from "../../findings/review.ts";
-import { faultsFor, isDeterministic, lookUp, systemOf } from "../../registry.ts";
+import { faultsFor, isDeterministic, systemOf } from "../../registry.ts";
 import type { Spent } from "../../run/cpu-budget.ts";
 import { shareOf } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";

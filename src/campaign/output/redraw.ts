@@ -3,7 +3,7 @@
 import { basename, dirname, join, resolve } from "node:path";
 import type { Html } from "../../../reports/html/html.ts";
 import { pictureIn } from "../../../reports/summary/stored-picture.ts";
-import { NOUNS } from "../../store/campaign-files.ts";
+import { NOUNS } from "../../store/campaign-names.ts";
 import { withMarkedPictures } from "../../store/migrations/pages.ts";
 import { namesOfRun, REPORT } from "../../store/night-reports.ts";
 import { folderBelow, ORIGINAL, ORIGINAL_TITLE, originalOf, textOfPage } from "../../store/stored-page.ts";

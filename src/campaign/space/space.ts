@@ -6,6 +6,7 @@ import { unlessThrown } from "../../../core/attempt.ts";
 import { SLOW_FAULTS } from "../../../core/cluster/waits.ts";
 import type { Fault } from "../../../core/fault.ts";
 import type { Json } from "../../../core/history/op.ts";
+import { lookUp } from "../../../core/names.ts";
 import { suits } from "../../../core/plan/hints.ts";
 import { sizesFor } from "../../../core/plan/regions.ts";
 import { nodeNames } from "../../../core/plan/services.ts";
@@ -29,7 +30,6 @@ import {
   builtins,
   clientOf,
   isDeterministic,
-  lookUp,
   type Registry,
   workloadOf,
   workloadsFor,

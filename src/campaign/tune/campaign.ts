@@ -56,8 +56,9 @@ import {
   type Study,
   type StudyInput,
 } from "./study.ts";
+import { UnfinishedStudy } from "./too-few-runs.ts";
 import { type TuneTask, tuneTrial } from "./trial.ts";
-import { UnfinishedStudy, violationSentence, withoutFigures } from "./unfinished.ts";
+import { violationSentence, withoutFigures } from "./unfinished.ts";
 import { requireFaultFields } from "./varied-faults.ts";
 
 /** `budget` is in seconds. The `overrides` are in the study's base already, and are kept to be named in the result. */

@@ -20,7 +20,7 @@ import { pageOfTuning } from "./page/page.ts";
 import type { Rated } from "./rated.ts";
 import { DEFAULT_BUDGET_SECONDS, realSeconds } from "./simulator-limits.ts";
 import type { Candidate, Study } from "./study.ts";
-import { UnfinishedStudy } from "./unfinished.ts";
+import { UnfinishedStudy } from "./too-few-runs.ts";
 import { named } from "./words.ts";
 
 /** With fewer seeds, real nodes could not break a limit. */

@@ -1,9 +1,10 @@
 /** A study: which configurations to compare, in which networks, and by what. */
 
 import { z } from "zod";
+import { suggestion } from "../../../core/names.ts";
 import { int } from "../../../core/plan/bounds.ts";
 import { RegionOptions } from "../../../core/plan/regions.ts";
-import { combinations, type PlanInput, parse, suggestion } from "../../../core/plan.ts";
+import { combinations, type PlanInput, parse } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { LOOKS } from "../../decide/race.ts";

@@ -1,5 +1,6 @@
 /** Checks the paths by which a study varies the parameters of a scheduled fault. */
-import { ScheduledFault, suggestion } from "../../../core/plan.ts";
+import { suggestion } from "../../../core/names.ts";
+import { ScheduledFault } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { fieldsOfFault } from "../../../nemesis/values.ts";
 import { builtins, type Registry } from "../../registry.ts";

@@ -1,11 +1,12 @@
 /** The planted bugs of a system, as the zoo and an aimed hunt look for them. */
 
+import { lookUp } from "../../../core/names.ts";
 import type { Bug } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { equivalentMutants, plantedBugs } from "../../../systems/raftkv/bugs/catalogue.ts";
 import { raftkv } from "../../../systems/raftkv/system.ts";
-import { lookUp, type Registry, systemOf } from "../../registry.ts";
+import { type Registry, systemOf } from "../../registry.ts";
 import type { Settings } from "../../settings/spellings.ts";
 
 /** What a hunt looks for, and where. The name "" stands for no bug, with which nothing must be found. */

@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import type { CheckFlags, CheckRequest } from "../../check/request.ts";
-import { context } from "../project.ts";
+import { warn } from "../output/terminal.ts";
 import { AliasOption, allowOption, stepsOption, systemOption } from "./options.ts";
 
 export function withReadFlags(command: Command): Command {
@@ -50,7 +50,10 @@ export function withCheckFlags(command: Command): Command {
     .option("--jobs <count>", "worker threads for long searches (default: one per core)");
 }
 
-/** The flags, with this command's project and terminal. */
-export function requestOf<Flags extends CheckFlags>(flags: Flags): Flags & CheckRequest {
-  return { ...flags, ...context() };
+/** The flags, with this command's terminal and project. */
+export function requestOf<Flags extends CheckFlags>(
+  flags: Flags,
+  openProject: CheckRequest["openProject"],
+): Flags & CheckRequest {
+  return { ...flags, warn, openProject };
 }

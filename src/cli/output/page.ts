@@ -10,14 +10,12 @@ import { isFile } from "../../../cluster/files.ts";
 import { fieldLines } from "../../campaign/output/layout.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { renderHeldReports } from "../../run/held-reports.ts";
-import { runReport } from "../../run/run-report.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
 import { requireWritable } from "../../store/file-errors.ts";
 import { writeOutput } from "../../store/outputs/output-file.ts";
 import { requireReplaceable } from "../../store/outputs/replaceable.ts";
 import { deferSignals } from "../interrupt.ts";
 import { warnIfGiven } from "../options/options.ts";
-import { project } from "../project.ts";
 import { removingEarlier } from "./earlier-output.ts";
 import { printLines } from "./lines.ts";
 import { printable, warn } from "./terminal.ts";
@@ -90,7 +88,12 @@ export async function printReport({ directory, report, repeat }: StoredRun): Pro
   await renderHeldReports();
   await bestEffort("the page", async () => {
     const file = pageFile(report);
-    if (file !== undefined) writePage(file, await runReport(directory, project(), { file, command: repeat }));
+    if (file === undefined) return;
+    const [{ runReport }, { project }] = await Promise.all([
+      import("../../run/run-report.ts"),
+      import("../project.ts"),
+    ]);
+    writePage(file, await runReport(directory, project(), { file, command: repeat }));
   });
 }
 

@@ -1,7 +1,7 @@
 /** Text from histories, logs and users, made safe to print on a terminal. */
 import { stderr } from "node:process";
 import { styleText } from "node:util";
-import { spansOf, type Text } from "../../campaign/output/summary.ts";
+import { spansOf, type Text } from "../../../reports/summary/text.ts";
 
 /** Control characters, line and paragraph separators, and the marks that change the direction of text. */
 const UNSAFE = /[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;

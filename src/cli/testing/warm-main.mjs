@@ -18,7 +18,7 @@ for (let count = 0; ; count++) {
   for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
   Object.assign(process.env, env);
 
-  // The entry point is evaluated again, and makes new commands. The chunks that it imports stay.
+  // The entry point is evaluated again, and runs the next command. The chunks that it imports stay.
   await import(`${pathToFileURL(main)}?${count}`);
 
   process.send(process.exitCode);

@@ -1,11 +1,11 @@
 /** Validates the steps of a script or a schedule before anything boots. */
 import { takesShape } from "../../../core/fault.ts";
-import { type Plan, statedSteps, suggestion } from "../../../core/plan.ts";
+import { lookUp, suggestion } from "../../../core/names.ts";
+import { type Plan, statedSteps } from "../../../core/plan.ts";
 import { ROLES, wordsOf } from "../../../core/script/steps.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { faults as builtins } from "../../../nemesis/index.ts";
 import { fieldsOfFault } from "../../../nemesis/values.ts";
-import { lookUp } from "../../registry.ts";
 import type { FaultTable } from "../fault-table.ts";
 
 /** The other targets that may stand beside a role. */

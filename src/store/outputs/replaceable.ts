@@ -6,7 +6,7 @@ import { headOf, statsOf, textOf } from "../../../cluster/files.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { ORIGIN_FIELD } from "../../../core/history/formats/origin.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { NOUNS } from "../campaign-files.ts";
+import { NOUNS } from "../campaign-names.ts";
 import { withGenerator } from "../migrations/pages.ts";
 
 const HEAD_BYTES = 65_536;

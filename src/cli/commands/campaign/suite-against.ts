@@ -7,7 +7,7 @@ import { summaryOfOutcome } from "../../../against/outcome.ts";
 import type { Subject } from "../../../campaign/suite/commits/sides.ts";
 import { Repository } from "../../../checkout/repository.ts";
 import { jobsOf } from "../../../flags/limits.ts";
-import { seconds } from "../../../settings/spellings.ts";
+import { seconds } from "../../../settings/numbers.ts";
 import { deferSignals, interruption } from "../../interrupt.ts";
 import { givenOptions } from "../../options/options.ts";
 import { rangeOf, type TrialFlags } from "../../options/trial-flags.ts";

@@ -21,7 +21,7 @@ import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
 import { overridesOf, suiteWith } from "../../../flags/overrides.ts";
 import { assignment } from "../../../flags/plan.ts";
 import { findConfig } from "../../../project/load.ts";
-import { seconds } from "../../../settings/spellings.ts";
+import { seconds } from "../../../settings/numbers.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";

@@ -19,7 +19,7 @@ import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { overridesOf, studyWith } from "../../../flags/overrides.ts";
 import { builtins, isDeterministic } from "../../../registry.ts";
 import { holdReports } from "../../../run/held-reports.ts";
-import { seconds } from "../../../settings/spellings.ts";
+import { seconds } from "../../../settings/numbers.ts";
 import { numbered } from "../../../store/formats.ts";
 import { allowOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";

@@ -13,7 +13,7 @@ import type { News } from "../../../campaign/executor/threads.ts";
 import { trialKinds } from "../../../campaign/trial-kinds.ts";
 import { jobsOf } from "../../../flags/limits.ts";
 import { reasonOf } from "../../../run/best-effort.ts";
-import { seconds } from "../../../settings/spellings.ts";
+import { seconds } from "../../../settings/numbers.ts";
 import { wholeBuild } from "../../../store/build.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";

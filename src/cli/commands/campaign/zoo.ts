@@ -11,8 +11,7 @@ import { bugRow, COLUMNS, controlRow, summaryOfZoo } from "../../../campaign/zoo
 import { timeBudget } from "../../../flags/limits.ts";
 import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";
 import { repeatLine } from "../../../run/repeat-line.ts";
-import { natural } from "../../../settings/numbers.ts";
-import { seconds } from "../../../settings/spellings.ts";
+import { natural, seconds } from "../../../settings/numbers.ts";
 import { storeOption, systemOption } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";

@@ -7,7 +7,7 @@ import { compareVersions } from "../../../etcd/differential/comparison.ts";
 import { summaryOfVersions, verdictOf } from "../../../etcd/differential/output.ts";
 import { sidesOf } from "../../../etcd/differential/sides.ts";
 import { planInput } from "../../../flags/plan.ts";
-import { seconds } from "../../../settings/spellings.ts";
+import { seconds } from "../../../settings/numbers.ts";
 import { collect } from "../../options/options.ts";
 import { addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";

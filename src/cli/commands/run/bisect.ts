@@ -14,7 +14,7 @@ import { jobsOf } from "../../../flags/limits.ts";
 import { locate } from "../../../flags/located.ts";
 import { bestEffort } from "../../../run/best-effort.ts";
 import { quote } from "../../../run/repeat-line.ts";
-import { seconds } from "../../../settings/spellings.ts";
+import { seconds } from "../../../settings/numbers.ts";
 import { namesCommit } from "../../../store/bisection.ts";
 import { shortHash } from "../../../store/commit.ts";
 import { deferSignals, interruption } from "../../interrupt.ts";

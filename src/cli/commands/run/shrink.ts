@@ -30,7 +30,7 @@ import {
 } from "../../../run/shrunk-run.ts";
 import type { RunSummary, StoredRun } from "../../../run/stored-run.ts";
 import { callsOf } from "../../../search/shrink/shrinking.ts";
-import { seconds } from "../../../settings/spellings.ts";
+import { seconds } from "../../../settings/numbers.ts";
 import { fromHere } from "../../../store/local-paths.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { deferSignals, hasBeenInterrupted } from "../../interrupt.ts";

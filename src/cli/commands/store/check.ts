@@ -7,22 +7,20 @@ import { withClientNames } from "../../../../core/history/formats/origin.ts";
 import { exitCode } from "../../../../core/result.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
 import { declareSecret } from "../../../../core/secrets/declared.ts";
-import { storyOfHistory } from "../../../../reports/explain/story.ts";
 import { fieldLines } from "../../../campaign/output/layout.ts";
 import { type Case, caseOf, prepared } from "../../../check/case.ts";
 import { type HistoryInput, openHistory } from "../../../check/input.ts";
-import { historyPage, requireOtherFile, writePage } from "../../../check/page.ts";
-import type { CheckFlags } from "../../../check/request.ts";
+import { requireOtherFile, writePage } from "../../../check/page-file.ts";
+import type { CheckFlags, CheckRequest, OpenProject } from "../../../check/request.ts";
 import { checkCase, limitsOf } from "../../../check/verdicts.ts";
 import { bestEffort } from "../../../run/best-effort.ts";
-import { runReport, storedStory } from "../../../run/run-report.ts";
 import { guardingHeap, settle } from "../../heap-guard.ts";
 import { requestOf, withCheckFlags } from "../../options/history-flags.ts";
+import { configOption } from "../../options/options.ts";
 import { printChecked, printVerdicts } from "../../output/checked.ts";
 import { printLines } from "../../output/lines.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions, notePage, pageFile } from "../../output/page.ts";
-import { project } from "../../project.ts";
 
 const EXAMPLES = `
 Examples:
@@ -37,6 +35,9 @@ interface Flags extends CheckFlags {
   readonly page?: string;
 }
 
+/** A mistake in one of these flags is reported even if the check needs no project. */
+const OF_PROJECT = ["system", "config", "allow"];
+
 export function checkCommand(): Command {
   const command = new Command("check")
     .description("check a stored run again, or a history of any origin")
@@ -47,16 +48,21 @@ export function checkCommand(): Command {
     .addHelpText("after", EXAMPLES);
   return addPageOptions(addJsonOption(addVerboseOption(withCheckFlags(command))), {
     checksFile: true,
-  }).action(guardingHeap(check));
+  })
+    .addOption(configOption())
+    .action(guardingHeap(check));
 }
 
-async function check(path: string, asked: Flags): Promise<void> {
-  const flags = await prepared(requestOf(asked));
-  const input = openHistory(path, flags);
+async function check(path: string, asked: Flags, command: Command): Promise<void> {
+  let opening: Promise<OpenProject> | undefined;
+  const openProject = (): Promise<OpenProject> => (opening ??= projectOf(command));
+  if (OF_PROJECT.some((flag) => command.getOptionValueSource(flag) === "cli")) await openProject();
+  const flags = await prepared(requestOf(asked, openProject));
+  const input = await openHistory(path, flags);
   const report = pageFile();
   if (report !== undefined) requireOtherFile(report, "--page", input.name);
   if (typeof flags.json === "string") requireOtherFile(flags.json, "--json", input.name);
-  const given = asTask("reading the history", () => caseOf(input, flags));
+  const given = await asTask("reading the history", () => caseOf(input, flags));
   const isPrinted = flags.json !== true;
   if (isPrinted) printLines(given.about);
   for (const secret of input.run?.masks()?.texts ?? []) declareSecret(secret);
@@ -69,13 +75,21 @@ async function check(path: string, asked: Flags): Promise<void> {
   if (isPrinted) printVerdicts(answer);
   settle(exitCode(answer));
   if (isPrinted)
-    printChecked(answer, validity === "invalid" ? headlineOf(input, given, verdicts) : undefined, hints);
+    printChecked(
+      answer,
+      validity === "invalid" ? await headlineOf(input, given, verdicts, flags) : undefined,
+      hints,
+    );
   if (report === undefined) return;
   await asTask("writing the report", () =>
     bestEffort("the report", async () => {
       const isOwn = input.run !== undefined && (flags.model ?? flags.workload) === undefined;
+      const [{ runReport }, { historyPage }] = await Promise.all([
+        import("../../../run/run-report.ts"),
+        import("../../../check/page.ts"),
+      ]);
       const page = isOwn
-        ? await runReport(input.run, project(), { file: report })
+        ? await runReport(input.run, (await openProject()).project, { file: report })
         : await historyPage(path, given, checked, flags);
       writePage(report, page, "--page", input.name);
       notePage(report);
@@ -84,17 +98,27 @@ async function check(path: string, asked: Flags): Promise<void> {
   );
 }
 
+async function projectOf(command: Command): Promise<OpenProject> {
+  const { context, openProject } = await import("../../project.ts");
+  await openProject(command);
+  return context();
+}
+
 /** For a stored run, the headline uses all that its report knows, such as which node was leader. */
-function headlineOf(
+async function headlineOf(
   input: HistoryInput,
   { history, run, origin = {} }: Case,
   verdicts: readonly Verdict[],
-): string | undefined {
-  if (input.run !== undefined && run?.result !== undefined)
-    return storedStory(input.run.path, project(), { history }, (stored) => ({
+  { openProject }: CheckRequest,
+): Promise<string | undefined> {
+  if (input.run !== undefined && run?.result !== undefined) {
+    const { storedStory } = await import("../../../run/run-report.ts");
+    return storedStory(input.run.path, (await openProject()).project, { history }, (stored) => ({
       ...stored,
       result: stored.result && { ...stored.result, verdicts },
     }))?.headline;
+  }
+  const { storyOfHistory } = await import("../../../../reports/explain/story.ts");
   const headline = bestEffort(
     "the headline",
     () => storyOfHistory(withFaultNames(history), verdicts)?.headline,

@@ -7,6 +7,7 @@ import { guardingHeap } from "../../heap-guard.ts";
 import { requestOf, withReadFlags } from "../../options/history-flags.ts";
 import { removingEarlier } from "../../output/earlier-output.ts";
 import { writeAsItIs } from "../../output/secrets.ts";
+import { context } from "../../project.ts";
 
 /** The history is masked already, in a way that keeps its verdict. */
 function show(text: string): void {
@@ -24,6 +25,12 @@ export function exportCommand(): Command {
     )
     .option("-o, --output <file>", "output file (default: stdout)");
   return removingEarlier(withReadFlags(command), "output", "export").action(
-    guardingHeap((path, flags: ExportFlags) => exportHistory(path, requestOf(flags), show)),
+    guardingHeap((path, flags: ExportFlags) =>
+      exportHistory(
+        path,
+        requestOf(flags, async () => context()),
+        show,
+      ),
+    ),
   );
 }

@@ -8,12 +8,12 @@ import { unlessThrown } from "../../../../core/attempt.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { describeContents, describeLeftOut } from "../../../../reports/pages/pack.ts";
 import { PAGE } from "../../../campaign/output/files.ts";
-import { writePage } from "../../../check/page.ts";
+import { writePage } from "../../../check/page-file.ts";
 import { type ReportFlags, writeReport } from "../../../check/report.ts";
 import { megabytes, pack, SIZE_LIMIT } from "../../../pack/pack.ts";
 import { campaignAt, findingIn, type Subject } from "../../../pack/subject.ts";
 import { quote } from "../../../run/repeat-line.ts";
-import { campaignName } from "../../../store/campaign-files.ts";
+import { campaignName } from "../../../store/campaign-names.ts";
 import { requireReplaceable } from "../../../store/outputs/replaceable.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { guardingHeap } from "../../heap-guard.ts";
@@ -21,7 +21,7 @@ import { requestOf, withCheckFlags } from "../../options/history-flags.ts";
 import { givenOptions, storeOption, warnIfGiven } from "../../options/options.ts";
 import { addPageOptions, notePage } from "../../output/page.ts";
 import { printable, warn } from "../../output/terminal.ts";
-import { project } from "../../project.ts";
+import { context, project } from "../../project.ts";
 import { isFindingId } from "../run/repro-finding.ts";
 
 interface Flags extends ReportFlags {
@@ -71,7 +71,10 @@ export function reportCommand(): Command {
     if (subject !== undefined) return announce(await writePack(subject, command));
     await guardingHeap(async () => {
       warnIfGiven({ "--max-size": flags.maxSize }, "the report of a run includes no other page");
-      const page = await writeReport(path, requestOf(flags));
+      const page = await writeReport(
+        path,
+        requestOf(flags, async () => context()),
+      );
       if (command.args.length === 0) nameNewest(path, flags.store);
       announce(page);
     })(path, flags, command);
