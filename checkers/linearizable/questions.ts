@@ -98,11 +98,12 @@ function questionOf<S extends Signature, State, In, Out>(
       const subject = read();
       const { operations } = subject;
       // Like the way by unique values, it takes a time in proportion to the operations, and so no steps.
-      const isQuick = isOneOfMany && size <= SMALL && !sampled && !claimsRevisions(operations);
+      const isQuick = isOneOfMany && size <= SMALL && !claimsRevisions(operations);
       if (isQuick && quickOrder(model, operations) !== undefined)
         return { kind: "linearizable", by: "search", checked: completedIn(operations) };
       const inquiry = inquiryOf(model, subject);
-      if (sampled) inquiry.crossCheck();
+      // The samples of many objects end above, so the few objects that get here take their place.
+      if (sampled || isQuick) inquiry.crossCheck();
       const decided = inquiry.decide(budget);
       if (decided.kind === "violation") violated = inquiry;
       return {
