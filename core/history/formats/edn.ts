@@ -73,7 +73,7 @@ const INTEGER = /^[+-]?\d+N?$/;
 /** Digits that surely make an integer a number can hold. */
 const SAFE_DIGITS = 15;
 /** Words that were read are kept, as a history has few that differ. A power of two. */
-const WORDS = 1 << 10;
+const WORDS = 1 << 14;
 const words: string[] = new Array(WORDS).fill("");
 /** What Clojure prints for numbers that JSON lacks. */
 const SYMBOLIC = new Map([
@@ -147,9 +147,8 @@ class Reader {
   /** Skips blanks, comments and discarded values; false at the end of the text. */
   #more(): boolean {
     const text = this.#text;
-    for (;;) {
+    while (this.#at < text.length) {
       const code = text.charCodeAt(this.#at);
-      if (Number.isNaN(code)) return false;
       if (code < 128 ? KIND[code] === BLANK : isWideBlank(code)) this.#at++;
       else if (code === SEMICOLON) {
         const end = text.indexOf("\n", this.#at);
@@ -162,6 +161,7 @@ class Reader {
         this.#depth--;
       } else return true;
     }
+    return false;
   }
 
   #value(): Json {
@@ -195,16 +195,20 @@ class Reader {
     const start = this.#at;
     let end = start;
     let hash = 0;
-    for (;;) {
+    while (end < text.length) {
       const code = text.charCodeAt(end);
-      if (code < 128 ? KIND[code] !== 0 : Number.isNaN(code) || isWideBlank(code)) break;
+      if (code < 128 ? KIND[code] !== 0 : isWideBlank(code)) break;
       hash = (Math.imul(hash, 31) + code) | 0;
       end++;
     }
     this.#at = end;
     const slot = (hash ^ (hash >>> 15)) & (WORDS - 1);
     const known = words[slot] as string;
-    if (known.length === end - start && text.startsWith(known, start)) return known;
+    if (known.length === end - start) {
+      let same = 0;
+      while (same < known.length && known.charCodeAt(same) === text.charCodeAt(start + same)) same++;
+      if (same === known.length) return known;
+    }
     const word = detached(text.slice(start, end));
     words[slot] = word;
     return word;
@@ -216,13 +220,13 @@ class Reader {
     const start = this.#at;
     let at = start;
     let value = 0;
-    let code = text.charCodeAt(at);
-    while (code >= ZERO && code <= NINE) {
-      value = value * 10 + (code - ZERO);
-      code = text.charCodeAt(++at);
+    for (; at < text.length; at++) {
+      const code = text.charCodeAt(at);
+      if (code >= ZERO && code <= NINE) value = value * 10 + (code - ZERO);
+      else if (code < 128 && KIND[code] !== 0) break;
+      else return this.#atom();
     }
-    const ends = code < 128 ? KIND[code] !== 0 : Number.isNaN(code);
-    if (!ends || at - start > SAFE_DIGITS) return this.#atom();
+    if (at - start > SAFE_DIGITS) return this.#atom();
     this.#at = at;
     return value;
   }

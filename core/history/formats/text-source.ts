@@ -71,7 +71,8 @@ export class TextSource {
       const next = this.#pieces.next();
       if (next.done === true) break;
       came ||= next.value !== "";
-      rest = rest === "" ? next.value : rest + next.value;
+      // A sum of strings stays a pair, whose characters take longer to reach.
+      rest = [rest, next.value].join("");
     }
     if (!came) return false;
     this.text = rest;
