@@ -1,6 +1,6 @@
 /** Renders the report of a stored run for sharing: it holds the run's plan, and no path of this machine. */
 
-import { basename, dirname } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { attempt, unlessThrown } from "../../core/attempt.ts";
 import type { Checker } from "../../core/checker.ts";
@@ -50,8 +50,16 @@ export interface RunReportOptions {
   readonly isInterim?: boolean;
 }
 
-/** The parts in memory of the newest run whose report is held. Those of the others are read again. */
-let newest: { readonly directory: RunDirectory; readonly known: RunParts | undefined } | undefined;
+/** By directory, the parts in memory of the newest runs whose reports are held. Those of the others are read again. */
+const inMemory = new Map<string, RunParts>();
+/** A failure and its shrunk run, or the two runs of a scenario. */
+const MOST_IN_MEMORY = 2;
+
+function remember(path: string, known: RunParts | undefined): void {
+  inMemory.delete(resolve(path));
+  if (known !== undefined) inMemory.set(resolve(path), known);
+  for (const old of [...inMemory.keys()].slice(0, -MOST_IN_MEMORY)) inMemory.delete(old);
+}
 
 export function runReport(
   directory: RunDirectory,
@@ -118,7 +126,7 @@ export async function storeReport(
   const file = directory.file("report");
   if (!hold(file, heldRender(directory, project, command)))
     return render(directory, project, { known, command });
-  newest = { directory, known };
+  remember(directory.path, known);
   if (directory.hasReport()) return;
   // The whole report is going to warn of the same.
   await attempt(
@@ -131,8 +139,8 @@ export async function storeReport(
 
 function heldRender(directory: RunDirectory, project: Project, command?: string): () => Promise<void> {
   return async () => {
-    const known = newest?.directory === directory ? newest.known : undefined;
-    if (known !== undefined) newest = undefined;
+    const known = inMemory.get(resolve(directory.path));
+    remember(directory.path, undefined);
     // Shrinking by reruns removes most of the runs that it has stored.
     if (RunDirectory.find(directory.path)) await render(directory, project, { known, command });
   };
@@ -172,7 +180,7 @@ export async function storeCause(
     if (cause !== undefined)
       directory.writeCause(related?.[0] === "shrunk" ? { ...cause, isOfAnotherRun: true } : cause);
     if (related !== undefined) directory.relate(...related);
-    await storeReport(directory, project, { command });
+    await storeReport(directory, project, { command, known: inMemory.get(resolve(directory.path)) });
   });
 }
 
@@ -186,7 +194,10 @@ export function storedStory(
   return bestEffort("the headline", () => {
     const directory = RunDirectory.open(path);
     if (!directory.hasRoomToRender()) return undefined;
-    const run = forReaders(change(directory.readWhatFits(known)), project);
+    const run = forReaders(
+      change(directory.readWhatFits({ ...inMemory.get(resolve(path)), ...known })),
+      project,
+    );
     // The report says why an explainer failed.
     const own = attempt(
       "",

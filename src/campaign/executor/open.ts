@@ -1,6 +1,7 @@
 /** Where a campaign's trials run: in the calling thread, on worker threads, or on the workers of a queue. */
 
 import { availableParallelism } from "node:os";
+import type Tinypool from "tinypool";
 import { cpuClock } from "../../../cluster/cpu-time.ts";
 import { noteLostWrite } from "../../../cluster/full-disk.ts";
 import { awaitReapers } from "../../../cluster/real/host/resources.ts";
@@ -38,6 +39,8 @@ export interface Needs {
   readonly overlaps?: boolean;
   /** Whether each trial needs a process to itself, to measure its CPU time. */
   readonly isTimed?: boolean;
+  /** Whether the first trial is likely to be the last. It then runs alone in this thread, and no other thread starts before its end. */
+  readonly mayEndAtOnce?: boolean;
 }
 
 /**
@@ -104,7 +107,12 @@ export async function openExecutor(
   );
   const keptMarks: string[] = [];
   const runtime = needs.isTimed ? "child_process" : "worker_threads";
-  const pool = sources && workerPool(TRIAL_WORKER, lanes.count, runtime);
+  let pool: Tinypool | undefined;
+  const startPool = (): void => {
+    pool ??= sources && workerPool(TRIAL_WORKER, lanes.count, runtime);
+  };
+  let isFirst = needs.mayEndAtOnce === true;
+  if (!isFirst) startPool();
   const run = (assignment: Assignment, kind: TrialKind, { cutoff, report }: Line): Promise<Completion> => {
     // A trial in this thread cannot be given up, since no other simulation may begin beside it.
     if (pool === undefined || sources === undefined)
@@ -121,6 +129,7 @@ export async function openExecutor(
   return {
     machines: 1,
     async run(kind, task, key, unneeded) {
+      if (!isFirst) startPool();
       const release = lanes.occupy();
       const own = new Cutoff();
       const listeners = [cutoff.onCut((cause) => own.cut(cause))];
@@ -159,7 +168,11 @@ export async function openExecutor(
       if (kept.length > 0) sight({ signatures: suspects, isSettled: true });
       return JSON.parse(result);
     },
-    saturate: (step) => lanes.saturate(step),
+    async saturate(step) {
+      if (needs.mayEndAtOnce && !(await step())) return;
+      isFirst = false;
+      await lanes.saturate(step);
+    },
     cpuSeconds: cpuClock(),
     async close() {
       if (pool !== undefined) await closePool(pool);

@@ -9,7 +9,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { hasAccepted, type Scope, scopeOf } from "../../findings/review.ts";
 import { isDeterministic, type Registry } from "../../registry.ts";
 import type { Spent } from "../../run/cpu-budget.ts";
-import { requireRunnable, resolve, withDefaults } from "../../run/resolve.ts";
+import { placeIn, requireRunnable, resolve, withDefaults } from "../../run/resolve.ts";
 import type { PairRun } from "../../search/pairs.ts";
 import { type Shard, shareOf } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
@@ -143,6 +143,7 @@ function pairsOf(
 
 class Sweep implements Campaign<Entry, SweepSummary | undefined> {
   readonly plans: readonly PlanInput[];
+  readonly mayEndAtOnce: boolean;
   readonly budget: number | undefined;
   readonly #settings: SweepSettings;
   readonly #scope: Scope;
@@ -164,6 +165,8 @@ class Sweep implements Campaign<Entry, SweepSummary | undefined> {
   ) {
     const { input, budget, guided, first, count } = settings;
     this.plans = [input];
+    this.mayEndAtOnce =
+      settings.isAimed === true && isDeterministic({ place: placeIn(input, session.project) });
     this.budget = budget;
     const { system, place, workload, duration } = resolve(
       { ...input, swarm: false, faults: [] },
