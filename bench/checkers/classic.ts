@@ -4,7 +4,7 @@
  *
  *   npm run bench -- classic [--against CHECKOUT] [--histories 100000]
  *
- * With PORCUPINE, as in points.ts, Porcupine checks the twelve too. With a built CHECKOUT, the depth-first search is that
+ * With PORCUPINE, as in porcupine.ts, Porcupine checks the twelve too. With a built CHECKOUT, the depth-first search is that
  * build's, and the two builds take turns on a long history with unique values.
  */
 import { mkdtempSync, rmSync } from "node:fs";

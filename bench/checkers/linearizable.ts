@@ -3,14 +3,12 @@
  * history) and in peak memory (of the whole process), each case in a process of its own.
  *
  *   npm run bench -- linearizable [OPERATIONS]
- *   npm run bench -- linearizable points      shorter histories, beside Porcupine: see points.ts
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nameOf, type Shape } from "../shared/closed-loop.ts";
 import { costsOf, journalOf, ours } from "../shared/fresh-process.ts";
-import { compare } from "../shared/points.ts";
 
 function casesOf(operations: number): readonly Shape[] {
   const shape = (
@@ -48,22 +46,20 @@ function casesOf(operations: number): readonly Shape[] {
 
 const [argument = "1000000"] = process.argv.slice(2);
 const operations = Number(argument);
-if (argument !== "points" && (!Number.isSafeInteger(operations) || operations < 100_000)) {
-  console.error(`OPERATIONS is "points" or a whole number of at least 100000, not ${argument}`);
+if (!Number.isSafeInteger(operations) || operations < 100_000) {
+  console.error(`OPERATIONS is a whole number of at least 100000, not ${argument}`);
   process.exit(254);
 }
 const folder = mkdtempSync(join(tmpdir(), "faultline-linearizable-"));
 try {
-  if (argument === "points") compare(folder);
-  else
-    for (const shape of casesOf(operations)) {
-      const { first, later, megabytes, validity, witness } = costsOf(ours, journalOf(shape, folder), shape);
-      const shown = witness === undefined ? "" : `, witness of ${witness} events`;
-      console.log(nameOf(shape));
-      console.log(
-        `    ${first.toFixed(2)} s (${later.toFixed(3)} s once compiled), ${megabytes.toFixed(0)} MB, ${validity}${shown}`,
-      );
-    }
+  for (const shape of casesOf(operations)) {
+    const { first, later, megabytes, validity, witness } = costsOf(ours, journalOf(shape, folder), shape);
+    const shown = witness === undefined ? "" : `, witness of ${witness} events`;
+    console.log(nameOf(shape));
+    console.log(
+      `    ${first.toFixed(2)} s (${later.toFixed(3)} s once compiled), ${megabytes.toFixed(0)} MB, ${validity}${shown}`,
+    );
+  }
 } finally {
   rmSync(folder, { recursive: true });
 }

@@ -1,51 +1,69 @@
 /**
- * The CPU time of two short commands: `npm run bench -- start [--against CHECKOUT] [--turns 9]`. The builds take turns,
- * so that a busy machine slows both alike. A first turn fills the caches, and does not count.
+ * The CPU time of commands in the simulator: `npm run bench -- start [PATTERN] [--against CHECKOUT] [--turns 5]`. The
+ * builds take turns, so that a busy machine slows both alike. A first turn fills the caches, and does not count.
  */
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { median } from "../../core/statistics.ts";
+import { closedLoop } from "../shared/closed-loop.ts";
+import { secondsOf } from "../shared/command-time.ts";
+import { writeEvents } from "../shared/write-events.ts";
 
-const { values } = parseArgs({
-  options: { against: { type: "string" }, turns: { type: "string", default: "9" } },
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { against: { type: "string" }, turns: { type: "string", default: "5" } },
 });
+/** It checks small.jsonl with the library alone. */
+const SCRIPT = "script";
+const COMMANDS = [
+  "--version",
+  "--help",
+  SCRIPT,
+  "check ../small.jsonl",
+  "run --duration 1 --seed 1",
+  "run --duration 300 --seed 1",
+  "demo",
+  "repro split-brain",
+  "hunt vote-twice",
+  "hunt --trials 10 --seed 1",
+  "sweep --trials 10",
+];
 const checkouts = values.against === undefined ? ["."] : [".", values.against];
-const cwd = mkdtempSync(join(tmpdir(), "faultline-start-"));
-process.on("exit", () => rmSync(cwd, { recursive: true }));
-writeFileSync(
-  join(cwd, "meter.cjs"),
-  `if (require("node:worker_threads").isMainThread)
-    process.on("exit", () => require("node:fs").writeSync(3, JSON.stringify(process.cpuUsage())));`,
-);
+const home = mkdtempSync(join(tmpdir(), "faultline-start-"));
+process.on("exit", () => rmSync(home, { recursive: true }));
+const small = closedLoop({
+  kind: "reg",
+  values: 5,
+  operations: 86,
+  clients: 5,
+  keys: 1,
+  unknown: 0.05,
+  seed: 1,
+});
+writeEvents(join(home, "small.jsonl"), small.events);
 
-/** The time of all threads of the command. */
-function cpuSeconds(checkout: string, command: string, seed: number): number {
-  const main = resolve(checkout, "dist/src/cli/main.js");
-  const words = ["--require", "./meter.cjs", main, ...command.split(" "), "--seed", String(seed)];
-  const { status, stderr, output } = spawnSync(process.execPath, words, {
-    cwd,
-    stdio: ["ignore", "ignore", "pipe", "pipe"],
-  });
-  // One second is too short for all faults, so such a run may exit with 2.
-  if (status !== 0 && status !== 2) throw new Error(`${command} exited with ${status}: ${stderr}`);
-  const { user, system } = JSON.parse(String(output[3]));
-  return (user + system) / 1e6;
+function wordsOf(checkout: string, command: string): string[] {
+  if (command !== SCRIPT) return [resolve(checkout, "dist/src/cli/main.js"), ...command.split(" ")];
+  writeFileSync(
+    join(home, "script.mjs"),
+    `import { readFileSync } from "node:fs";
+    import * as faultline from ${JSON.stringify(resolve(checkout, "dist/checkers/index.js"))};
+    const history = faultline.readHistory(readFileSync("../small.jsonl", "utf8"));
+    console.log(faultline.checkLinearizable(history, faultline.register(), faultline.asCalled).validity);`,
+  );
+  return ["../script.mjs"];
 }
 
-const ratios = ["run --help", "run --duration 1"].map((command) => {
-  const turns = Array.from({ length: Number(values.turns) + 1 }, (_, seed) =>
-    checkouts.map((checkout) => cpuSeconds(checkout, command, seed)),
+for (const command of COMMANDS.filter((each) => new RegExp(positionals[0] ?? "").test(each))) {
+  const turns = Array.from({ length: Number(values.turns) + 1 }, () =>
+    checkouts.map((checkout) =>
+      secondsOf([process.execPath, ...wordsOf(checkout, command)], mkdtempSync(join(home, "turn-"))),
+    ),
   ).slice(1);
-  for (const [i, checkout] of checkouts.entries()) {
-    const seconds = median(turns.map((turn) => turn[i] ?? 0));
-    console.log(
-      `${command}, ${i === 0 ? "this build" : checkout}: ${seconds.toFixed(2)} CPU-s in the median`,
-    );
-  }
+  const seconds = median(turns.map(([own = 0]) => own));
   const ratio = median(turns.map(([own = 0, other = own]) => own / other));
-  return `${command}: ${ratio.toFixed(2)} times the other's CPU time`;
-});
-if (values.against !== undefined) console.log(ratios.join("\n"));
+  const beside = values.against === undefined ? "" : `, ${ratio.toFixed(2)} times the other build's`;
+  console.log(`${command}: ${seconds.toFixed(2)} CPU-s in the median${beside}`);
+}

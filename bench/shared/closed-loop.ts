@@ -24,9 +24,17 @@ export interface Shape {
   readonly seed: number;
 }
 
-export function nameOf({ kind, operations, clients, keys, unknown, stale }: Omit<Shape, "seed">): string {
+export function nameOf({
+  kind,
+  operations,
+  clients,
+  keys,
+  unknown,
+  values,
+  stale,
+}: Omit<Shape, "seed">): string {
   const wrong = stale === undefined ? "valid" : "one stale read";
-  return `${kind}, ${operations} operations, ${clients} clients, ${keys} ${keys === 1 ? "key" : "keys"}, ${unknown * 100} % unknown, ${wrong}`;
+  return `${kind}${values === undefined ? "" : " with repeated values"}, ${operations} operations, ${clients} clients, ${keys} ${keys === 1 ? "key" : "keys"}, ${unknown * 100} % unknown, ${wrong}`;
 }
 
 type Kind = "read" | "get" | "write" | "put" | "cas" | "append";

@@ -86,11 +86,12 @@ export const FIGURES: Record<string, Figure> = {
   },
   porcupine: {
     question: "Is the checker faster than Porcupine?",
-    command: "npm run bench -- linearizable points",
+    command: "npm run bench -- porcupine",
     answer(output) {
-      const wins = Number(first(output, /Porcupine's first: (\d+) of 14/));
-      const slowest = Math.max(...all(output, /^ +([\d.]+) s, later/, 14).map(Number));
-      return `Porcupine is faster on ${14 - wins} of 14 histories, and Faultline on the other ${wins}. Faultline needs at most ${slowest.toFixed(1)} CPU-seconds for each.`;
+      const [twice, middle, worst] = [/shapes, (\d+) are/, /median is ([\d.]+),/, /worst ([\d.]+)\./].map(
+        (each) => first(output, each),
+      );
+      return `On 36 histories of 10,000 operations or more, it is ${middle} times as fast in the median. It is at least twice as fast on ${twice}, and ${worst} times as fast on the worst.`;
     },
   },
 };

@@ -1,6 +1,8 @@
 // What it costs to check a history with Porcupine, told as bench/shared/fresh-check.ts tells it of our checker.
 //
-//	porcupine JOURNAL reg|kv
+//	porcupine JOURNAL reg|kv [once]
+//
+// With "once", it only reads and checks, so that the whole process can be timed.
 package main
 
 import (
@@ -112,6 +114,10 @@ func hash(state interface{}) uint64 {
 func main() {
 	history := read(os.Args[1])
 	model := modelOf(os.Args[2])
+	if len(os.Args) > 3 {
+		fmt.Println(porcupine.CheckOperations(model, history))
+		return
+	}
 	// What reading has left behind is not what the check needs.
 	runtime.GC()
 	time.Sleep(rest)
