@@ -4,16 +4,16 @@
  *   PORCUPINE=PROGRAM npm run bench -- porcupine [FOLDER...]
  *
  * PROGRAM is compiled from bench/shared/porcupine. It splits a history by key, and leaves out reads with an unknown outcome,
- * which would only slow Porcupine down. Each FOLDER is a corpus of recorded histories of registers or of appends.
+ * which would only slow Porcupine down. Each FOLDER is a corpus of recorded histories, as conformance.ts describes it.
  *
  * "The check" is a check without reading the file, once the code is compiled. "The command" is the whole process. Each
  * figure is the median of three fresh processes, and the two programs take turns.
  */
-import { globSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { program } from "../../cluster/installation.ts";
-import { NEMESIS, type Op } from "../../core/history/op.ts";
+import { type Json, NEMESIS, type Op } from "../../core/history/op.ts";
 import { median, sumOf } from "../../core/statistics.ts";
 import { readHistory } from "../../src/store/history-file.ts";
 import { nameOf, type Shape } from "../shared/closed-loop.ts";
@@ -78,18 +78,32 @@ function ofShape(shape: Shape): number {
   });
 }
 
-/** The event as both programs read it: a swap answers true, and Jepsen's read of nil has no result. */
-function normalized(event: Op): Op {
-  if (event.type !== "ok") return event;
-  if (event.f === "read" && event.value === null) return { ...event, type: "fail", error: "no result" };
-  return event.f === "cas" ? { ...event, value: true } : event;
+/** The events as both programs read them: a swap answers true or false, and the register starts empty. */
+function normalized(file: string, init: Json, isNilUnknown: boolean): Op[] {
+  const { history } = readHistory(file);
+  const write = { time: 0, process: 0, f: "write", value: init };
+  const start =
+    init === null
+      ? []
+      : [
+          { ...write, type: "invoke" },
+          { ...write, type: "ok" },
+        ];
+  const events = history.events
+    .filter(({ process }) => process !== NEMESIS)
+    .map((event) => {
+      if (event.type !== "ok") return event;
+      if (event.f === "read" && event.value === null && isNilUnknown)
+        return { ...event, type: "fail", error: "no result" };
+      return event.f === "cas" ? { ...event, value: event.value !== false } : event;
+    });
+  return [...start, ...events].map((event, index) => ({ ...event, index }) as Op);
 }
 
 /** Throws if the checkers disagree. */
-function ofRecorded(file: string): Pair {
-  const events = readHistory(file).history.events.filter(({ process }) => process !== NEMESIS);
+function ofRecorded(file: string, events: readonly Op[]): Pair {
   const journal = join(folder, "history.jsonl");
-  writeEvents(journal, events.map(normalized));
+  writeEvents(journal, events);
   const kind = events.some(({ f }) => f === "append") ? "kv" : "reg";
   const [own, other] = [checkedBy(ours, journal, kind), checkedBy(porcupine, journal, kind)];
   if (own.validity !== other.validity && other.validity !== "unknown")
@@ -98,7 +112,14 @@ function ofRecorded(file: string): Pair {
 }
 
 for (const corpus of process.argv.slice(2)) {
-  const times = globSync("**/*.{edn,log,txt}", { cwd: corpus }).map((file) => ofRecorded(join(corpus, file)));
+  const files: { [path: string]: { readonly model: string; readonly init?: Json } } = JSON.parse(
+    readFileSync(join(corpus, "verdicts.json"), "utf8"),
+  ).files;
+  const times = Object.entries(files)
+    .filter(([, { model }]) => /^(cas-register|kv)\b/.test(model))
+    .map(([path, { init = null }]) =>
+      ofRecorded(path, normalized(join(corpus, path), init, !corpus.includes("porcupine"))),
+    );
   const total: Pair = [sumOf(times.map(([own]) => own)), sumOf(times.map(([, other]) => other))];
   compared(`The checks of the ${times.length} histories in ${corpus}`, () => total, 1);
 }

@@ -28,8 +28,9 @@ describe("Go", () => {
     expect(found).toMatchObject({ status: 1 });
     for (const line of words(String(blocks(guide, /^text go$/)[0]?.body)).split("\n"))
       expect(words(found.stdout)).toContain(line.trim());
-    const repeat = /Repeat +npx faultline (.*)/.exec(found.stdout)?.[1];
-    expect(await project.cli(`${repeat} --set bug=false`)).toMatchObject({ status: 0 });
+    const repeat = /repeat: npx faultline (.*)/.exec(found.stdout)?.[1];
+    const fixed = await project.cli(`${repeat} --set bug=false`);
+    expect(fixed.status, `${repeat}\n${fixed.stderr}`).toBe(0);
   });
 });
 

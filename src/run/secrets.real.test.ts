@@ -47,7 +47,7 @@ async function expectNoSecrets(): Promise<void> {
 it("masks all that a hunt shows, and its run still repeats", async () => {
   const output = sh(`npx faultline hunt ${FLAGS} -f none -d 1s --trials 1 --jobs 1 --shrink-budget 3 -v`, 1);
   await expectNoSecrets();
-  sh(`${/Repeat +(.*)/.exec(output)?.[1]} --shrink-budget 0`, 1);
+  sh(`${/repeat: (.*)/.exec(output)?.[1]} --shrink-budget 0`, 1);
   sh("npx faultline report 'a store/latest' --page 'a store/again.html'", 0, "");
   await expectNoSecrets();
   sh("npx faultline check 'a store/latest' --system ./system.mjs", 1);

@@ -62,7 +62,7 @@ it("shows the effects of both leaders right after the end of the lease", async (
     anomaly: "one-leader: overlapping terms",
   });
   const [steps = ""] = /lease.* of api-1 expires(.*\n){4}/.exec(out) ?? [];
-  expect(steps.match(/POST.*/g), out).toHaveLength(2);
+  expect(steps.match(/api-\d(?= +POST)/g), out).toEqual(["api-2", "api-1"]);
 });
 
 it("a call for the leader is sent in time while the old leader hangs", async () => {
