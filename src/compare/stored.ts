@@ -43,7 +43,7 @@ export function compare(a: string, b: string): Comparison {
     case "tunings":
       return of(tuningOf, compareTunings, scopeOfTunings);
     case "runs":
-      return of((path) => RunDirectory.open(path).readMasked(), compareRuns, scopeOfRuns);
+      return of((path) => RunDirectory.open(path).readMasked({ messages: [] }), compareRuns, scopeOfRuns);
   }
 }
 

@@ -12,6 +12,7 @@ import {
 } from "../../history/fault-spans.ts";
 import { groupBy } from "../../history/group.ts";
 import type { History } from "../../history/history.ts";
+import { NEMESIS } from "../../history/op.ts";
 import type { FaultSummary } from "../../result.ts";
 import { unseenInjections } from "../../timeline/unseen.ts";
 import type { Test } from "../interfaces.ts";
@@ -33,7 +34,7 @@ export function unseenIn(
 /** Takes the effects of the `unseen` and the unconfirmed injections out of each summary, and adds how many of the other starts took effect. */
 export function countedFaults(
   faults: readonly FaultSummary[],
-  history: History,
+  history: Pick<History, "nemesis" | "end">,
   unseen: ReadonlySet<number>,
 ): FaultSummary[] {
   const spans = groupBy(faultSpans(history), ({ fault }) => fault);
@@ -79,15 +80,28 @@ export function uncountedFaults(
   faults: readonly Fault[],
   needsHeal: boolean,
 ): Fault[] {
-  const history = recording.history();
-  const unseen = unseenIn(test, history, []);
-  const latest = new Map(faultSpans(history).map((span) => [span.fault, span]));
+  const { events } = recording;
+  const history = {
+    nemesis: events.filter(({ process }) => process === NEMESIS),
+    end: events.at(-1)?.time ?? 0,
+  };
+  const summaries = recording.faults().filter(({ fault }) => faults.some(({ name }) => name === fault));
+  const spans = faultSpans(history);
+  const latest = new Map(spans.map((span) => [span.fault, span]));
   const active = [...latest.values()].filter((span) => span.healed === null && tookEffect(span));
-  const ignored = needsHeal ? new Set([...unseen, ...active.map(({ index }) => index)]) : unseen;
+  const unhealed = needsHeal ? active.map(({ index }) => index) : [];
+  // Only this step reads the whole history, so it is skipped while no injection could count.
+  const mayCount = (span: FaultSpan): boolean =>
+    !unhealed.includes(span.index) &&
+    summaries.some(({ fault, hits }) => fault === span.fault && (hits > 0 || active.includes(span)));
+  const ignored = new Set([
+    ...unhealed,
+    ...(spans.some(mayCount) ? unseenIn(test, recording.history(), []) : []),
+  ]);
   const isExpected = (name: string): boolean =>
     active.some(({ fault, index }) => fault === name && !ignored.has(index)) &&
     !recording.injectors.isIneffective(name);
-  const uncounted = countedFaults(recording.faults(), history, ignored).filter(
+  const uncounted = countedFaults(summaries, history, ignored).filter(
     ({ fault, hits, obstacle, failed = 0 }) =>
       hits === 0 && !obstacle && failed < MOST_FAILURES && !isExpected(fault),
   );
