@@ -119,9 +119,10 @@ export async function openExecutor(
       return awaitTrial(() => runTrial(assignment, [kind], project, { cutoff, report }), cutoff);
     if (!needs.isTimed)
       return runInPool(pool, { ...assignment, sources, allowsLeftovers: true }, { cutoff, report });
+    const processes = pool;
     // A port cannot be sent to another process. Such a trial only measures how soon a planted bug is found.
     return awaitTrial(
-      () => pool.run({ ...assignment, sources }).catch(rethrow),
+      () => processes.run({ ...assignment, sources }).catch(rethrow),
       cutoff,
       () => 0,
     );
