@@ -19,7 +19,7 @@ import { readHistory } from "../../src/store/history-file.ts";
 import { nameOf, type Shape } from "../shared/closed-loop.ts";
 import { secondsOf } from "../shared/command-time.ts";
 import type { Costs } from "../shared/fresh-check.ts";
-import { checkedBy, costsOf, journalOf, ours, type Program } from "../shared/fresh-process.ts";
+import { checkedBy, journalOf, ours, type Program } from "../shared/fresh-process.ts";
 import { writeEvents } from "../shared/write-events.ts";
 
 const SIZES = [
@@ -67,14 +67,21 @@ function compared(name: string, measure: () => Pair, rounds = ROUNDS): number {
   return other / own;
 }
 
+/** Throws if the checkers disagree. */
+function agreed(name: string, own: Costs, other: Costs): Pair {
+  if (own.validity !== other.validity && other.validity !== "unknown")
+    throw new Error(`${name} is ${own.validity}, but Porcupine says ${other.validity}`);
+  return [own.later, other.later];
+}
+
 function ofShape(shape: Shape): number {
   const journal = journalOf(shape, folder);
   // Where Porcupine gives up, it would have needed even more than it has taken.
   let slow: Costs | undefined;
   return compared(`The check of ${nameOf(shape)}`, () => {
-    const other = slow ?? costsOf(porcupine, journal, shape);
+    const other = slow ?? checkedBy(porcupine, journal, shape.kind);
     if (other.first > PATIENCE) slow = other;
-    return [costsOf(ours, journal, shape).later, other.later];
+    return agreed(nameOf(shape), checkedBy(ours, journal, shape.kind), other);
   });
 }
 
@@ -100,15 +107,11 @@ function normalized(file: string, init: Json, isNilUnknown: boolean): Op[] {
   return [...start, ...events].map((event, index) => ({ ...event, index }) as Op);
 }
 
-/** Throws if the checkers disagree. */
 function ofRecorded(file: string, events: readonly Op[]): Pair {
   const journal = join(folder, "history.jsonl");
   writeEvents(journal, events);
   const kind = events.some(({ f }) => f === "append") ? "kv" : "reg";
-  const [own, other] = [checkedBy(ours, journal, kind), checkedBy(porcupine, journal, kind)];
-  if (own.validity !== other.validity && other.validity !== "unknown")
-    throw new Error(`${file} is ${own.validity}, but Porcupine says ${other.validity}`);
-  return [own.later, other.later];
+  return agreed(file, checkedBy(ours, journal, kind), checkedBy(porcupine, journal, kind));
 }
 
 for (const corpus of process.argv.slice(2)) {
