@@ -9,7 +9,7 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8");
 const benches = globSync("*/*.ts", { cwd: join(root, "bench"), exclude: ["shared/*"] }).map(slashed);
 
 it("the table of benches has every bench in the row of its folder, and no other", () => {
-  const [, table] = /^\| After a change to .*\n((?:\|.*\n)+)/m.exec(read("CONTRIBUTING.md"));
+  const [, table] = /^\| After a change to .*\n((?:\|.*\n)+)/m.exec(read("bench/README.md"));
   const listed = [...table.matchAll(/`(\w+\/)`(.*)/g)].flatMap(([, folder, names]) =>
     [...names.matchAll(/`([\w-]+)`/g)].map(([, name]) => `${folder}${name}.ts`),
   );
