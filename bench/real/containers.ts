@@ -1,5 +1,5 @@
 /**
- * The wall time of the README's five commands in containers:
+ * The wall time of the tutorial's five commands in containers:
  *
  *   npm run bench -- containers [COMMAND...] [--against CHECKOUT] [--turns 3]
  *
@@ -38,7 +38,8 @@ const { values, positionals } = parseArgs({
   options: { against: { type: "string" }, turns: { type: "string", default: "3" } },
 });
 const checkouts = values.against === undefined ? ["."] : [".", values.against];
-const [, nightly = ""] = /```yaml nightly.yaml\n(.*?)```/s.exec(fs.readFileSync("README.md", "utf8")) ?? [];
+const [, nightly = ""] =
+  /```yaml nightly.yaml\n(.*?)```/s.exec(fs.readFileSync("docs/start/cluster.md", "utf8")) ?? [];
 
 /** Runs a command in a new folder, so that no suite finds an earlier night. */
 function timed(checkout: string, words: string): { seconds: number; status: number | null; output: string } {

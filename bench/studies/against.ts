@@ -1,6 +1,6 @@
 /**
  * Whether `suite --against` reports a failover that is 20 % slower, and lets harmless commits pass:
- * `npm run bench -- against [readme|starter [SEEDS [POOL]]]`. Fifty whole comparisons would take two CPU-hours. So each test
+ * `npm run bench -- against [tutorial|starter [SEEDS [POOL]]]`. Fifty whole comparisons would take two CPU-hours. So each test
  * of the suite runs with SEEDS seeds (default: 100) at the usual election timeout and at a longer one, and the file POOL
  * keeps those trials. The command's own rounds then draw each side's trials from the pool, independently and with
  * replacement, as if the commit had changed every random choice. Each trial is charged the CPU time that it took.
@@ -19,10 +19,10 @@ import { builtins } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 import { parsePlan } from "../../systems/plan.ts";
 
-const [name = "readme", seeds = "100", file] = process.argv.slice(2);
+const [name = "tutorial", seeds = "100", file] = process.argv.slice(2);
 const text =
-  name === "readme"
-    ? (/```yaml nightly.yaml\n(.*?)```/s.exec(readFileSync("README.md", "utf8"))?.[1] ?? "")
+  name === "tutorial"
+    ? (/```yaml nightly.yaml\n(.*?)```/s.exec(readFileSync("docs/start/cluster.md", "utf8"))?.[1] ?? "")
     : readFileSync("examples/cluster/nightly.yaml", "utf8");
 const whole = parseSuite(parse(text), name);
 const suite = { ...whole, matrices: whole.matrices.filter(({ hunt, base }) => !hunt && !base.place) };

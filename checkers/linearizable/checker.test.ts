@@ -230,7 +230,7 @@ describe("linearizable registers", () => {
     expect(check(text, 2)).toMatchObject({
       validity: "unknown",
       reason:
-        "the search was cut short: key hard gave up after 2 steps, with 2 of 3 operations placed at most",
+        "the search was cut short: key hard gave up after 2 steps, with 2 of 3 operations placed at most; check again with a larger --budget, or use fewer clients",
     });
     expect(check(text, 3)).toMatchObject({
       validity: "valid",

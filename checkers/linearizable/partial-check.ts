@@ -117,7 +117,7 @@ export class LinearizabilityCheck<S extends Signature, State, In, Out> implement
       return {
         ...common,
         validity: "unknown",
-        reason: `the search was cut short: ${unknown[0]}`,
+        reason: `the search was cut short: ${unknown[0]}; check again with a larger --budget, or use fewer clients`,
         ...evidence,
       };
     if (checked === 0) return { ...common, validity: "unknown", reason: "there was nothing to check" };

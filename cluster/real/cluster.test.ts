@@ -257,7 +257,7 @@ it("runs the setup until it succeeds, and before a probe that needs it", async (
 it("says why a node is not ready in time", async () => {
   const ready = () => Promise.reject(new Error("wrong password"));
   await expect(clusterOn({}, undefined, ["n1"], tmpdir(), { ready, bootTimeoutMs: 20 })).rejects.toThrow(
-    /^node n1 of system idle is not ready: wrong password/,
+    /^node n1 of system idle is not ready: wrong password.*a read through its client/s,
   );
 });
 

@@ -96,7 +96,8 @@ export function openPortsInWords(
     if (ports === undefined) return [];
     if (ports.length === 0) return `${node} listens on no TCP port.`;
     const each = ports.map(
-      ({ port, isOnlyOnLocalhost }) => `${port}${isOnlyOnLocalhost ? " (only on localhost)" : ""}`,
+      ({ port, isOnlyOnLocalhost }) =>
+        `${port}${isOnlyOnLocalhost ? " (only on localhost; bind the address `listen` instead)" : ""}`,
     );
     const more = each.length > SHOWN_PORTS ? ` and ${each.length - SHOWN_PORTS} more` : "";
     return `${node} listens on ${each.length > 1 ? "ports" : "port"} ${each.slice(0, SHOWN_PORTS).join(", ")}${more}.`;
@@ -146,7 +147,10 @@ export function bootFailure(
 ): UsageError {
   const quoted =
     log?.length === 0 ? ["It logged nothing."] : log && ["Its log ends:", ...log.map((line) => `  ${line}`)];
+  const readiness = what.startsWith("is not ready")
+    ? ["If the definition has no `ready`, the check is a read through its client, so examine that request."]
+    : [];
   return new UsageError(
-    [`node ${node} of system ${system} ${what}`, ...(quoted ?? []), ...advice].join("\n"),
+    [`node ${node} of system ${system} ${what}`, ...(quoted ?? []), ...advice, ...readiness].join("\n"),
   );
 }

@@ -1,4 +1,4 @@
-/** How a schema says which values a stored run, a report or a task on the queue may give it (docs/debugging/reports.md). */
+/** How a schema says which values a stored run, a report or a task on the queue may give it (docs/guides/security.md). */
 import { z } from "zod";
 
 /**

@@ -42,7 +42,7 @@ export function withoutStarved(
   const mistimed = trace.find(({ kind }) => kind === MISTIMED_WAIT);
   const excuse = mistimed
     ? `after a thread of ${mistimed.node} had waited by its moved clock, which the kernel does not follow; confirm it with --place simulated`
-    : "while this machine was short of CPU; run it on a less busy machine";
+    : "while this machine was short of CPU; lower --jobs, or run it on a less busy machine";
   if (samples.length === 0 && !mistimed) return verdicts;
   const isStarved = ({ guarantee, witness, time, facts }: Anomaly): boolean => {
     if (!isTimely(guarantee)) return false;

@@ -1,4 +1,4 @@
-/** The last step of the tutorial "Test a cluster", as it is printed, in a copy of this clone. */
+/** The guide "Change the Raft KV", as it is printed, in a copy of this clone. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ const SOURCE = "systems/raftkv/node/host.ts";
 const BUILD = "dist tools bundle.ts LICENSE package.json tsconfig.json tsconfig.build.json".split(" ");
 const FINDING = /\bF-[\da-f]{6}\b/;
 
-const page = read("docs/start/cluster.md");
+const page = read("docs/guides/change-the-kv.md");
 const shown = (kind: RegExp): string[] => blocks(page, kind).map(({ body }) => body);
 const clone = folder();
 
@@ -43,7 +43,8 @@ async function step(index: number, exitCode: number): Promise<void> {
 it("finds a mistake in the store's source after a build, and passes after its fix", async () => {
   execFileSync("cp", ["-a", ...FOLDERS, ...BUILD, clone.home], { cwd: root });
   symlinkSync(join(root, "node_modules"), join(clone.home, "node_modules"));
-  writeFileSync(join(clone.home, "nightly.yaml"), shown(/^yaml nightly\.yaml$/)[0]);
+  const [suite] = blocks(read("docs/start/cluster.md"), /^yaml nightly\.yaml$/);
+  writeFileSync(join(clone.home, "nightly.yaml"), suite.body);
   const [mistake, fix] = shown(/^diff clone$/);
   expect(page).toContain(SOURCE);
 

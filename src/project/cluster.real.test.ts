@@ -4,26 +4,17 @@ import { dirname, join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import { outsider } from "../../cluster/docker/testing/outsider.ts";
-import { blocks, commandLines, containerLine, read as readPage } from "../../tests/docs/testing/pages.ts";
+import { blocks, containerLine, read as readPage } from "../../tests/docs/testing/pages.ts";
 import { folder, init } from "./testing/folder.ts";
 
 const { home } = folder();
 const read = (path) => fs.readFileSync(join(home, path), "utf8");
 beforeAll(() => init(home, "cluster"));
 
-const suiteOf = (page: string): string => blocks(readPage(page), /^yaml nightly\.yaml$/)[0].body;
-
-// cluster/docker/outsider.real.test.ts runs the two scenarios.
-it("the tutorial has the suite and the commands of the README", () => {
-  const tutorial = "docs/start/cluster.md";
-  expect(suiteOf(tutorial)).toBe(suiteOf("README.md"));
-  expect(commandLines(tutorial, /^sh containers$/)).toEqual(
-    ["suite", "repro watch-loss", "repro split-brain", "tune"].map(containerLine),
-  );
-});
-
-it("the README's suite passes in containers, and its night fits into one file", async () => {
-  fs.writeFileSync(join(home, "nightly.yaml"), suiteOf("README.md"));
+// cluster/docker/outsider.real.test.ts runs the tutorial's two scenarios.
+it("the tutorial's suite passes in containers, and its night fits into one file", async () => {
+  const [{ body }] = blocks(readPage("docs/start/cluster.md"), /^yaml nightly\.yaml$/);
+  fs.writeFileSync(join(home, "nightly.yaml"), body);
   const { status, output } = await outsider(containerLine("suite"), home).ended;
   expect(status, output).toBe(0);
   const packed = await outsider("report store/suites --page night.html", home).ended;

@@ -156,6 +156,6 @@ export function notRepeated(
   if (outOfMemory) return new UsageError(`${otherwise}: ${outOfMemory.reason}`);
   if (nondeterminism === undefined) return new Error(otherwise);
   return new UsageError(
-    `${nondeterminism}\nThe program or its clients depend on something outside the simulation; see docs/debugging/troubleshooting.md`,
+    `${nondeterminism}\nThe program or its clients depend on something outside the simulation; see docs/debugging/replay.md`,
   );
 }

@@ -41,7 +41,7 @@ describe.each([...pages, ...readmes])("%s", (page) => {
 });
 
 describe("a test runs every code block of", () => {
-  const RUN = /^sh( real| either)?( exit=\d+)?$/;
+  const RUN = /^sh( real)?( exit=\d+)?$/;
   const tests = sources.filter((path) => /\.test\.ts$/.test(path)).map(read);
   const commands = pages.flatMap((page) => blocks(read(page), RUN)).map(({ body }) => body);
   // The config's imports run with it.

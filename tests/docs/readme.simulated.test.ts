@@ -4,6 +4,8 @@ import { expect, it } from "vitest";
 import { folder } from "../../src/project/testing/folder.ts";
 import { Counts } from "./testing/counts.ts";
 import { testExamples } from "./testing/examples.ts";
+import { unprinted } from "./testing/output.ts";
+import { blocks, read } from "./testing/pages.ts";
 
 const counts = new Counts();
 testExamples("readme", counts);
@@ -18,6 +20,8 @@ it("the demo shows on one screen a failure that needs its partition", () => {
   });
   expect(out.split("\n").length).toBeLessThanOrEqual(25);
   expect(out).toMatch(/fault: partition.*f: write.*f: read.*# returned.*Needs partition/s);
+  const [shown] = blocks(read("README.md"), /^text output demo$/);
+  expect(unprinted(shown.body, out)).toEqual([]);
   const [report = "", ...others] = out.match(/\S+\/report\.html/g) ?? [];
   expect([existsSync(join(home, report)), others]).toEqual([true, []]);
   expect(JSON.parse(latest("plan.json")).scriptSteps.length).toBeLessThanOrEqual(5);

@@ -4,8 +4,6 @@
  * and programs find the package. A line that begins with `cd examples/NAME &&` runs in a copy of that folder.
  * A block `text output checked` right after an example is an excerpt of what its lines print. A block `diff FILE` changes
  * that file before the next example, and `diff FILE SUBJECT` also commits the change, in a repository of the page's files.
- * The lines of a block `sh either` end with `--place docker`, which a reader may leave out. They run here without that
- * flag, and the tests that call `containerLine` run them in containers.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -38,14 +36,13 @@ interface Example {
 function examples(page: string): Example[] {
   const text = read(page);
   const found = text.matchAll(
-    /^```sh( real| either)?(?: exit=(\d+))?\n([\s\S]*?)^```$(?:\n\n```text output checked\n([\s\S]*?)^```$)?/gm,
+    /^```sh( real)?(?: exit=(\d+))?\n([\s\S]*?)^```$(?:\n\n```text output checked\n([\s\S]*?)^```$)?/gm,
   );
   return [...found].flatMap(({ 1: label, 2: exit, 3: body, 4: output, index }, block, matches) =>
     (body as string)
       .trim()
       .split("\n")
       .map((line) => line.replace(/ +#.*/, ""))
-      .map((line) => (label === " either" ? line.replace(/ --place docker$/, "") : line))
       // The demo has a test of its own in readme.simulated.test.ts.
       .filter((line) => !line.endsWith("npx faultline demo"))
       .map((line, i, all) => ({

@@ -68,13 +68,13 @@ export function commandLines(page: string, info: RegExp): string[] {
   return lines.map((line) => line.slice(COMMAND.length));
 }
 
-/** What follows `npx faultline` in the README's command for containers that begins with `start`. */
+/** What follows `npx faultline` in the tutorial's command for containers that begins with `start`. */
 export function containerLine(start: string): string {
-  const line = blocks(read("README.md"), /^sh either$/)
-    .flatMap(({ body }) => body.split("\n"))
-    .find((each) => each.startsWith(COMMAND + start) && each.endsWith(" --place docker"));
-  if (line === undefined) throw new Error(`the README does not run ${start} in containers`);
-  return line.slice(COMMAND.length);
+  const line = commandLines("docs/start/cluster.md", /^sh containers$/).find((each) =>
+    each.startsWith(start),
+  );
+  if (line === undefined) throw new Error(`the tutorial does not run ${start} in containers`);
+  return line;
 }
 
 export const names = (items: readonly { readonly name: string }[]): string[] => items.map(({ name }) => name);
