@@ -1,4 +1,4 @@
-/** A service on etcd, with three mistakes to find. docs/guides/guests.md says how. */
+/** A service on etcd, with three mistakes to find. docs/guides/dependencies.md says how. */
 import { fileURLToPath } from "node:url";
 import { defineConfig, defineSystem, defineWorkload, effects, etcd, uniqueId, z } from "faultline";
 

@@ -8,7 +8,7 @@ import { literal, objectOf } from "./source.ts";
 import type { Survey } from "./survey.ts";
 
 const SESSIONS = /passport|jwt|jsonwebtoken|session|-auth$|^flask-login$|^python-jose$/;
-const ADD_LOGIN = "add a login to the workload if the API needs one (docs/guides/properties.md)";
+const ADD_LOGIN = "add a login to the workload if the API needs one (docs/guides/openapi.md)";
 
 export function workloadOf(project: Survey): string[] {
   const { root, files, text, document, routes, packages, notes } = project;

@@ -1,5 +1,5 @@
 /** A scratch project with the systems of examples/effects. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -10,10 +10,6 @@ import { type Ended, faultline } from "../../../tests/testing/command-line.ts";
 export function project(): (flags: string) => Promise<Ended> {
   const home = mkdtempSync(join(tmpdir(), "faultline-effects-"));
   cpSync(fileURLToPath(new URL("../../../examples/effects", import.meta.url)), home, { recursive: true });
-  writeFileSync(
-    join(home, "faultline.config.ts"),
-    'import { cron, mailer } from "./systems.ts";\nexport default { systems: [mailer, cron] };\n',
-  );
   afterAll(() => rmSync(home, { recursive: true, force: true }));
   return (flags) => faultline(`run --seed 1 --shrink-budget 0 ${flags}`.split(" "), home);
 }
