@@ -47,7 +47,7 @@ export const NodeFields = z.strictObject({
       events: z.record(z.string(), Pattern).optional(),
     })
     .optional()
-    .describe("regular expressions for fatal lines, expected exits, and events that faults can be aimed at"),
+    .describe("`fatal`, `expectedExit` and `events`, as regular expressions without slashes"),
   admin: z
     .record(z.string(), AdminRequest)
     .optional()

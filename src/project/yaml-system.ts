@@ -58,7 +58,7 @@ export const SystemFile = z.strictObject({
     .describe("`isFinal`: no node can go back once all are upgraded"),
   clients: z
     .union([z.literal("etcd"), Fields], "expected clients by kind, or etcd")
-    .describe("by kind of client, the program that implements it; or `etcd` for the built-in client"),
+    .describe("a program for each kind of client; or the built-in `etcd`, with any `user` and `password`"),
   attached: Attachment.optional().describe("where the system runs already"),
 });
 

@@ -1,14 +1,11 @@
 /** Correct stores that are not one Raft group must pass, with each of their workloads and their operator's requests. */
-import { join } from "node:path";
 import { expect, it } from "vitest";
 import { exitCode } from "../../core/result.ts";
 import { loadProject } from "../../src/project/load.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
-import { blocks, read } from "../docs/testing/pages.ts";
 import { testdata } from "./testing/cases.ts";
 
-const CONFIG = "faultline.config.mjs";
-const project = await loadProject({ configFile: testdata(join("beyond-raft", CONFIG)) });
+const project = await loadProject({ configFile: testdata("beyond-raft/faultline.config.mjs") });
 
 it.each([
   ["leaderless", "register", ["partition", "power", "repair"]],
@@ -24,9 +21,4 @@ it.each([
   const plan = { system, workload, faults, duration: 12, faultInterval: 2, rate: 4, seed: 1 };
   const { result } = await runInMemory(plan, project);
   expect(exitCode(result), result.summary).toBe(0);
-});
-
-it("the guide shows the sharded store as it is defined", () => {
-  const [shown] = blocks(read("docs/guides/stores.md"), /^js sharded$/);
-  expect(read(join("tests/verdicts/testdata/beyond-raft", CONFIG))).toContain(shown?.body ?? "no such block");
 });

@@ -36,21 +36,20 @@ it.each([
     .check({ args: `run --system moving --plan plan.json ${QUICK}`, code: 0 });
 });
 
-const example = (page: string, info: RegExp): string =>
-  blocks(read(`docs/guides/${page}`), info)[0]?.body ?? "";
+const example = (info: RegExp): string => blocks(read("docs/guides/admin.md"), info)[0]?.body ?? "";
 
-it("runs the requests of the guide on stores", async () => {
+it("runs the requests of the guide", async () => {
   const imports = 'import { defineSystem } from "faultline"; import { store } from "./store.mjs";';
-  const admin = example("stores.md", /^js requests$/);
+  const admin = example(/^js requests$/);
   await open()
     .write("guide.mjs", `${imports} export default defineSystem({ ...store, ${admin} });`)
-    .write("plan.yaml", example("stores.md", /^yaml requests$/))
+    .write("plan.yaml", example(/^yaml requests$/))
     .check({ args: `run --system ./guide.mjs --plan plan.yaml ${QUICK}`, code: 0, prints: ["moveShard x1"] });
 });
 
-it("compares the replicas as the guide on stores does, also after the scripts of a hunt", async () => {
+it("compares the replicas as the guide does, also after the scripts of a hunt", async () => {
   const imports = 'import { defineSystem } from "faultline"; import { store } from "./store.mjs";';
-  const admin = example("stores.md", /^js replicas$/);
+  const admin = example(/^js replicas$/);
   await open()
     .write("guide.mjs", `${imports} export default defineSystem({ ...store, ${admin} });`)
     .check({
@@ -61,8 +60,8 @@ it("compares the replicas as the guide on stores does, also after the scripts of
     });
 });
 
-it("runs the requests of the guide on YAML", async () => {
-  const admin = example("systems.md", /^yaml requests$/);
+it("runs the requests that the guide has in YAML", async () => {
+  const admin = example(/^yaml admin$/);
   await open()
     .write("plan.json", {
       script: [{ f: "write" }, { fault: "repair" }, { fault: "moveShard" }, { f: "read" }],

@@ -11,16 +11,27 @@ type Edit = readonly [from: string | RegExp, to: string];
 
 const open = projectsOf("raft");
 const GUIDE = read("docs/guides/raft.md");
-const [SYSTEM = "", FIELDS = ""] = [/^js raft$/, /^js raft-fields$/].map(
+const [PROTOCOL = "", FIELDS = ""] = [/^js raft$/, /^js raft-fields$/].map(
   (info) => blocks(GUIDE, info)[0]?.body,
 );
+const SYSTEM = `export default defineSystem({
+  name: "kv",
+  defaults: { place: "simulated" },
+  compose: "compose.yaml",
+  ${PROTOCOL}
+  clients: {
+    register: ({ http }) => ({
+      write: (key, value) => http.put("/kv/" + key, { value }, { fail: [503] }),
+      read: async (key) => (await http.get("/kv/" + key, { results: { 404: null } }))?.value ?? null,
+    }),
+  },
+});`;
 const RUN = "run --system ./system.mjs --shrink-budget 0 --set availability.minority=false";
 const POWER = `${RUN} --faults power --target all --fault-interval 2s --duration 3s --rate 10 --seed 1`;
 
 /** A copy of the example with these edits of its source. */
 function store(edits: readonly Edit[] = [], system = SYSTEM): Project {
-  const built = system.replace(/^ *build: .*$/m, "");
-  const project = open().write("system.mjs", `import { defineSystem } from "faultline";\n${built}`);
+  const project = open().write("system.mjs", `import { defineSystem } from "faultline";\n${system}`);
   for (const file of ["compose.yaml", "Dockerfile"]) project.write(file, read(`examples/own-store/${file}`));
   const unused = new Set(edits);
   for (const name of ["raft", "server", "storage"]) {

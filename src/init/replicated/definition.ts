@@ -291,7 +291,7 @@ function config(
         ...(build ? [["build", literal(build)] as const] : []),
       ].map((field) => `  ${fieldOf(field)},`),
       '  // quorum: "majority", // if a majority of the nodes has to serve while the others are gone',
-      '  // admin: { state: ({ http }) => http.get("/local") }, // compares the replicas (docs/guides/stores.md)',
+      '  // admin: { state: ({ http }) => http.get("/local") }, // compares the replicas (docs/guides/admin.md)',
       ...(protocol
         ? [`  protocol: ${protocol}, // also checks the rules of Raft on its messages (docs/guides/raft.md)`]
         : []),

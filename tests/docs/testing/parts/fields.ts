@@ -6,6 +6,7 @@ import { Matrix, Suite } from "../../../../src/campaign/suite/suite.ts";
 import { networks } from "../../../../src/campaign/tune/networks.ts";
 import { Study } from "../../../../src/campaign/tune/study.ts";
 import { metrics } from "../../../../src/metrics/table.ts";
+import { SystemFile } from "../../../../src/project/yaml-system.ts";
 import { builtins } from "../../../../src/registry.ts";
 import { ScenarioFields } from "../../../../src/scenarios/scenario.ts";
 import { MaelstromOptions } from "../../../../systems/maelstrom/options.ts";
@@ -94,6 +95,10 @@ export function fieldParts(): Parts {
     steps: fieldsOf(Step),
     ...Object.fromEntries(systemOptions.map(([name, options]) => [`options:${name}`, fieldsOf(options)])),
     scenario: fieldsOf(ScenarioFields),
+    "system-file": fields(
+      propertiesOf(jsonSchemaOf(SystemFile.omit({ $schema: true }))),
+      jsonSchemaOf(SystemFile).required,
+    ),
     suite: fieldsOf(Suite),
     matrix: fieldsOf(Matrix),
     study: fieldsOf(Study),
