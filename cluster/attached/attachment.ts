@@ -50,7 +50,7 @@ export function attach(
   const endpoints = kubernetes ? endpointsOf(kubernetes, system) : (from("endpoints").endpoints ?? []);
   if (endpoints.length === 0)
     throw new UsageError(
-      `system ${system.name} has no endpoints to attach to; add --attach FILE or --endpoints URL,URL,…, or the field attached to your config if the command has no such flag (see docs/guides/ssh.md or docs/guides/kubernetes.md)`,
+      `system ${system.name} has no endpoints to attach to; add --attach FILE or --endpoints URL,URL,…, or the field attached to your config if the command has no such flag (see docs/guides/attached.md or docs/guides/kubernetes.md)`,
     );
   const pem = readCertificates((name) => {
     const { [name]: path, directory } = from(name);

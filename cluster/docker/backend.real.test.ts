@@ -339,7 +339,7 @@ describe.skipIf(missing !== undefined)("in containers", () => {
   });
 
   it("the starter's mistake is found", async () => {
-    const [init, failing] = commandLines("docs/guides/real-clusters.md", /^sh docker$/);
+    const [init, failing] = commandLines("docs/guides/containers.md", /^sh docker$/);
     starter.link();
     // With a version here, `init` does not pack Faultline.
     fs.writeFileSync(join(starter.home, "package.json"), '{ "devDependencies": { "faultline": "^0.4.0" } }');

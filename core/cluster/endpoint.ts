@@ -1,4 +1,4 @@
-/** How clients reach a node: of a cluster that somebody else runs (docs/guides/ssh.md), or of a service with TLS. */
+/** How clients reach a node: of a cluster that somebody else runs (docs/guides/attached.md), or of a service with TLS. */
 import type { ServiceTls } from "../plan/services.ts";
 import type { ServiceContext } from "../system.ts";
 

@@ -83,7 +83,7 @@ it.each(["watch-loss", "watch-skips-compacted"])(
 );
 
 describe("etcd, with TLS and a user who may use one prefix", () => {
-  const GUIDE = "docs/guides/ssh.md";
+  const GUIDE = "docs/guides/attached.md";
   const ETCD = commandLines(GUIDE, /^sh attached$/)[0].replace("run ", "");
   const others = (): string => servers.sh("sh etcdctl get '' --prefix -w json | sed 's/.*\"kvs\"//'");
   let before: string;

@@ -1,4 +1,4 @@
-/** `--place attached`: a cluster that somebody else runs (docs/guides/ssh.md). */
+/** `--place attached`: a cluster that somebody else runs (docs/guides/attached.md). */
 import { type Attached, applying, attach } from "../../cluster/attached/attachment.ts";
 import { CLEANUP, confirmationOf, faultsOf, healOf } from "../../cluster/attached/commands.ts";
 import type { Attachment, KubernetesAttachment } from "../../cluster/attached/definition.ts";

@@ -4,18 +4,21 @@ import { expect, it } from "vitest";
 import { outsider } from "../../cluster/docker/testing/outsider.ts";
 import { tracesOf } from "../../cluster/real/testdata/traces.ts";
 import { folder, init } from "../../src/project/testing/folder.ts";
-import { commandLines } from "./testing/pages.ts";
+import { unprinted } from "./testing/output.ts";
+import { blocks, commandLines, read } from "./testing/pages.ts";
 
 const { home, latest } = folder();
 const [line] = commandLines("README.md", /^sh docker$/);
 
 it("the built-in store survives partitions, kills and clock skew", async () => {
-  expect(commandLines("docs/guides/real-clusters.md", /^sh containers$/)[0]).toBe(line);
+  expect(commandLines("docs/guides/containers.md", /^sh containers$/)[0]).toBe(line);
   // The project's own system cannot run in containers.
   await init(home, "simulated");
   const began = new Date().toISOString();
   const { status, output } = await outsider(line, home).ended;
   expect([status, output]).toEqual([0, expect.stringMatching(/^VALID.*report\.html/ms)]);
+  const [shown] = blocks(read("docs/guides/containers.md"), /^text output containers$/);
+  expect(unprinted(shown.body, output)).toEqual([]);
   expect(JSON.parse(latest("plan.json"))).toMatchObject({ place: "docker", nodes: 3 });
   expect(latest("report.html")).toContain("</html>");
   // A kill gives a node no chance to save anything.

@@ -132,7 +132,7 @@ const registers = linearizable(register(), asCalled<RegisterCall>);`,
   {
     file: "api/nodes.md",
     title: "Write simulated nodes and assertions",
-    introduction: `See the guides to [simulated systems](../../guides/extending.md) and [assertions](../../guides/raft.md).${block(
+    introduction: `See the guides to [simulated systems](../../guides/models.md) and [assertions](../../guides/raft.md).${block(
       "declare const runtime: NodeRuntime;",
     )}`,
     sources: [

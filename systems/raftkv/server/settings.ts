@@ -115,7 +115,7 @@ export const settings: readonly Setting[] = [
   {
     name: "auto-compaction-retention",
     value: "<amount>",
-    summary: "how much history to keep: a time such as 1h, or a number of revisions; 0 keeps all",
+    summary: "how much history to keep: a time (a bare number is hours), or revisions; 0 keeps all",
     default: "0",
   },
   {
@@ -164,7 +164,7 @@ export const settings: readonly Setting[] = [
   {
     name: "auth-token",
     value: "<kind>",
-    summary: "kind of auth tokens: simple, or jwt with its options",
+    summary: "simple, or jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=5m with one key or both",
     default: "simple",
   },
   {
