@@ -8,9 +8,12 @@ import { wordingOf } from "../../../../reports/explain/glossary.ts";
 import { listCheckers } from "../../../../src/catalogue.ts";
 import { builtins } from "../../../../src/registry.ts";
 import { requirementOf } from "../../../../systems/raftkv/explain/glossary.ts";
-import { read } from "../pages.ts";
-import { capitalized, code, codes, type Parts, paragraphs, table } from "./markdown.ts";
+import { names, read } from "../pages.ts";
+import { capitalized, code, codes, type Notes, type Parts, paragraphs, requireNames, table } from "./markdown.ts";
+import { CHECKERS, MODELS } from "./notes/checkers.ts";
 
+/** Names the checkers that only some defined workloads have, which `listCheckers` leaves out. */
+const END_STATE = "checkers/end-state/checkers.ts";
 const EXPIRY = "checkers/coordination/expiry.ts";
 const REPEATED = "checkers/coordination/repeated-events.ts";
 const REVISION_ORDER = "checkers/coordination/revision-order.ts";
@@ -130,31 +133,45 @@ export function checkerParts(): Parts {
   const found = new Map(listCheckers().map(({ name }) => [name, anomaliesOf(name)]));
   const all = [...found.values()].flat();
   const common = [...new Set(all.filter((name, i) => all.indexOf(name) < i))].sort();
-  const sections = [...found].flatMap(([checker, names]) => {
-    const shared = names.filter((name) => common.includes(name));
-    const own = anomalyTable(names.filter((name) => !common.includes(name)));
-    const also = shared.length === 0 ? "" : `It ${own === "" ? "" : "also "}reports ${codes(shared)}.`;
-    return names.length === 0 ? [] : [[`checker:${checker}`, paragraphs(own, also)]];
-  });
   // Of each class of cycles, the plainest stands for its variants.
   const kinds = anomalyKinds.filter(
     ({ name }) =>
       !/-(process|realtime)$/.test(name) && !anomalyKinds.some((each) => each.name === `${name}-item`),
   );
-  return {
-    ...Object.fromEntries(sections),
-    "common-anomalies": anomalyTable(common),
-    "checker:list-append": table(
+  const special: Notes = {
+    "list-append": table(
       ["Anomaly", "Meaning"],
       kinds.map(({ name, meaning }) => [code(name.replace("-item", "")), meaning]),
     ),
-    "checker:raft-invariants": table(
+    "raft-invariants": table(
       ["Invariant", "Requirement"],
       anomaliesOf("raft-invariants").map((name) => [code(name), requirementOf(name) ?? ""]),
     ),
+  };
+  const anomalies = (names: readonly string[]) => {
+    const shared = names.filter((name) => common.includes(name));
+    const own = anomalyTable(names.filter((name) => !common.includes(name)));
+    const these = `It ${own === "" ? "" : "also "}reports these [common anomalies](#common-anomalies)`;
+    return paragraphs(own, shared.length === 0 ? "" : `${these}: ${codes(shared)}.`);
+  };
+  const ofEndStates = Object.keys(CHECKERS).filter((name) => read(END_STATE).includes(`"${name}"`));
+  requireNames(CHECKERS, [...found.keys(), ...ofEndStates]);
+  requireNames(MODELS, names(specifications));
+  return {
+    checkers: paragraphs(
+      ...Object.entries(CHECKERS).map(([name, note]) =>
+        paragraphs(`## ${name}`, note, special[name] ?? anomalies(found.get(name) ?? [])),
+      ),
+    ),
+    "common-anomalies": anomalyTable(common),
     models: table(
-      ["Model", "Functions", "Meaning"],
-      specifications.map(({ name, calls, summary }) => [code(name), codes(Object.keys(calls)), summary]),
+      ["Model", "Functions", "Meaning", "Values and notes"],
+      specifications.map(({ name, calls, summary }) => [
+        code(name),
+        codes(Object.keys(calls)),
+        summary,
+        MODELS[name] ?? "",
+      ]),
     ),
     "consistency-models": table(
       ["Model", "Forbids", "Includes", "Source"],

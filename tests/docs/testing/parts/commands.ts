@@ -1,8 +1,10 @@
 /** The commands and their flags, as `--help` has them. */
+import type { EventEmitter } from "node:events";
 import { type Argument, type Command, Help, type Option } from "commander";
 import { AliasOption } from "../../../../src/cli/options/options.ts";
 import { programFor } from "../../../../src/cli/program.ts";
-import { capitalized, code, codes, type Parts, paragraphs, table } from "./markdown.ts";
+import { capitalized, code, codes, type Parts, paragraphs, requireNames, table } from "./markdown.ts";
+import { COMMANDS, JSON_FIELDS } from "./notes/commands.ts";
 
 const root = await programFor([]);
 const help = new Help();
@@ -38,6 +40,8 @@ for (const [title, name, has] of SHARED) {
 
 export function commandParts(): Parts {
   const headings = [...new Set(root.commands.map((command) => command.helpGroup()))];
+  const names = root.commands.map((command) => command.name());
+  requireNames({ ...COMMANDS, ...JSON_FIELDS }, names);
   return Object.fromEntries([
     [
       "commands",
@@ -53,8 +57,32 @@ export function commandParts(): Parts {
       ),
     ],
     ...groups.map(({ anchor, from, options }) => [anchor, flagTable(from, options)]),
-    ...root.commands.map((command) => [`command:${command.name()}`, section(command, "faultline")]),
+    // The settings and commands of the server have a page of their own.
+    ["command:kv", section(named("kv"), "faultline")],
+    ["command-entries", paragraphs(...root.commands.map(entry))],
   ]);
+}
+
+function entry(command: Command): string {
+  const name = command.name();
+  const json = JSON_FIELDS[name];
+  return paragraphs(
+    `## faultline ${name}`,
+    name === "kv"
+      ? "`faultline kv` runs [the Raft KV as a server](../databases/raftkv.md) with etcd's API."
+      : section(command, "faultline"),
+    COMMANDS[name] ?? "",
+    exitCodes(command),
+    json === undefined ? "" : `Fields of \`--json\`: ${json}.`,
+  );
+}
+
+/** The paragraph with which the help of some commands ends. */
+function exitCodes(command: Command): string {
+  let text = "";
+  const write = (more: string) => (text += more);
+  (command as unknown as EventEmitter).emit("afterHelp", { command, error: false, write });
+  return marked(/^Exit codes:.*(?:\n.+)*/m.exec(text)?.[0].replaceAll("\n", " ") ?? "");
 }
 
 function section(command: Command, parent: string): string {

@@ -1,8 +1,12 @@
 /** Tables of the fields of plans, suites and studies. */
 import { z } from "zod";
+import { Attachment } from "../../../../cluster/attached/definition.ts";
 import { PlanFields, ScheduledFault, ScriptedCall } from "../../../../core/plan.ts";
 import { Step } from "../../../../core/script/steps.ts";
 import { Matrix, Suite } from "../../../../src/campaign/suite/suite.ts";
+import { SuiteSummary } from "../../../../src/campaign/suite/summary.ts";
+import { Conclusion } from "../../../../src/campaign/tune/conclusion.ts";
+import { Rated } from "../../../../src/campaign/tune/rated.ts";
 import { networks } from "../../../../src/campaign/tune/networks.ts";
 import { Study } from "../../../../src/campaign/tune/study.ts";
 import { metrics } from "../../../../src/metrics/table.ts";
@@ -12,7 +16,8 @@ import { ScenarioFields } from "../../../../src/scenarios/scenario.ts";
 import { MaelstromOptions } from "../../../../systems/maelstrom/options.ts";
 import { patterns } from "../../../../systems/patterns/index.ts";
 import { Plan } from "../../../../systems/plan.ts";
-import { code, codes, type Parts, table } from "./markdown.ts";
+import { code, codes, type Notes, type Parts, paragraphs, requireNames, table } from "./markdown.ts";
+import { CONCLUSION, RATED, SUMMARY } from "./notes/results.ts";
 
 export type JsonSchema = z.core.JSONSchema.JSONSchema;
 
@@ -82,6 +87,15 @@ function fieldsOf(schema: z.ZodType) {
   return fields(leaves(json), json.required);
 }
 
+function resultFields(head: string, notes: Notes, schema: z.ZodType): string {
+  const { properties = {} } = z.toJSONSchema(schema, { unrepresentable: "any" });
+  requireNames(notes, Object.keys(properties));
+  return table(
+    [head, "Content"],
+    Object.entries(notes).map(([name, note]) => [code(name), note]),
+  );
+}
+
 export function fieldParts(): Parts {
   const common = PlanFields.extend({
     system: Plan.shape.system.describe(PlanFields.shape.system.description ?? ""),
@@ -94,6 +108,12 @@ export function fieldParts(): Parts {
     script: fieldsOf(ScriptedCall),
     steps: fieldsOf(Step),
     ...Object.fromEntries(systemOptions.map(([name, options]) => [`options:${name}`, fieldsOf(options)])),
+    attached: fieldsOf(Attachment),
+    summary: resultFields("Field of `summary.json`", SUMMARY, SuiteSummary),
+    conclusion: paragraphs(
+      resultFields("Field of the result", CONCLUSION, Conclusion),
+      resultFields("Field of a configuration", RATED, Rated),
+    ),
     scenario: fieldsOf(ScenarioFields),
     "system-file": fields(
       propertiesOf(jsonSchemaOf(SystemFile.omit({ $schema: true }))),

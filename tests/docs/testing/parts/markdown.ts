@@ -21,3 +21,12 @@ function escaped(cell: string): string {
 }
 
 export const paragraphs = (...texts: readonly string[]): string => texts.filter(Boolean).join("\n\n");
+
+/** What the reference says of an entry beyond the source's description, by the entry's name. */
+export type Notes = { readonly [name: string]: string };
+
+/** Throws if a note outlives what it describes. */
+export function requireNames(notes: object, names: readonly string[]): void {
+  const unknown = Object.keys(notes).filter((name) => !names.includes(name));
+  if (unknown.length > 0) throw new Error(`the reference describes ${unknown}, which the source lacks`);
+}

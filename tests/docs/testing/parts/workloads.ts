@@ -3,8 +3,10 @@ import { vi } from "vitest";
 import { seededRandom } from "../../../../core/runtime/random.ts";
 import { builtins, clientOf } from "../../../../src/registry.ts";
 import { parseOptions } from "../../../../workloads/options.ts";
+import { names } from "../pages.ts";
 import { fieldRow, type JsonSchema, jsonSchemaOf, propertiesOf } from "./fields.ts";
-import { capitalized, code, codes, type Parts, paragraphs, table } from "./markdown.ts";
+import { capitalized, code, codes, type Parts, paragraphs, requireNames, table } from "./markdown.ts";
+import { WORKLOADS } from "./notes/workloads.ts";
 
 /** A workload for one kind of client. Several may share a name. */
 interface Variant {
@@ -39,7 +41,8 @@ export const variants: readonly Variant[] = builtins.workloads.map((factory) => 
 export function workloadParts(): Parts {
   // Maelstrom's have a page of their own.
   const listed = variants.filter(({ client }) => client !== "maelstrom");
-  const parts: Record<string, string> = {};
+  requireNames(WORKLOADS, names(listed));
+  const entries: string[] = [];
   const earlier = new Map<string, readonly string[]>();
   for (const name of new Set(listed.map((each) => each.name))) {
     const all = listed.filter((each) => each.name === name);
@@ -47,8 +50,10 @@ export function workloadParts(): Parts {
     const sharedWith = (others: readonly string[]) => rows.filter((row) => others.includes(row.join()));
     const [like, others = []] = [...earlier].find(([, others]) => sharedWith(others).length > 3) ?? [];
     const shared = sharedWith(others);
-    parts[`workload:${name}`] = paragraphs(
+    const entry = paragraphs(
+`## ${name}`,
       summaries(all),
+WORKLOADS[name] ?? "",
       table(
         ["Option", "Default", "Meaning", "Only for client"],
         rows.filter((row) => !shared.includes(row)),
@@ -57,12 +62,13 @@ export function workloadParts(): Parts {
         ? ""
         : `It takes ${shared.map(([option]) => option).join(", ")} as [${like}](#${like}) does.`,
     );
+    entries.push(entry);
     earlier.set(
       name,
       rows.map((row) => row.join()),
     );
   }
-  return parts;
+  return { workloads: paragraphs(...entries) };
 }
 
 /** For each of the `texts` of any variant, the clients whose variants have it. */
