@@ -407,7 +407,7 @@ export const PlanFields = declaredFields({
   ),
   swarm: setting("course")(
     inert(z.boolean()).default(false),
-    "use the seed to pick random values for settings that the plan leaves out",
+    "use the seed to pick random values for settings that the plan leaves out, and to leave out some of its faults",
   ),
   simulatedClock: setting("condition", { needs: "simulator" })(
     ClockOptions.optional(),

@@ -108,29 +108,35 @@ export const Attachment = z.strictObject({
   endpoints: z
     .union([z.array(secret)], "expected a list of URLs")
     .optional()
-    .describe("one URL for each node"),
+    .describe("one URL or `HOST:PORT` for each node; `api=URL` names the node, or its service"),
   kubernetes: kubernetes.optional().describe("a StatefulSet, in place of endpoints"),
-  user: text.optional().describe("the user to log in as"),
+  user: text.optional().describe("the user to log in as, unless an endpoint's URL has one"),
   password: secret.optional().describe("its password, or `{ env: NAME }`"),
   headers: z
     .union([z.record(z.string(), secret)], "expected a map of strings")
     .optional()
     .describe("headers for every HTTP request"),
-  cacert: text.optional().describe("certificate authority of the endpoints"),
-  cert: text.optional().describe("client certificate"),
-  key: text.optional().describe("the client certificate's key"),
+  cacert: text.optional().describe("PEM file with the endpoints' certificate authority"),
+  cert: text.optional().describe("PEM file with the client's certificate"),
+  key: text.optional().describe("PEM file with that certificate's key"),
   insecureSkipTlsVerify: z.boolean().optional().describe("connect although a certificate does not verify"),
   commands: z
     .union([z.record(z.string(), command)], "expected a map of commands by name")
     .optional()
-    .describe("by name, the commands that inject and heal faults"),
+    .describe(
+      "by name, the commands that inject and heal faults: each is a line for `sh`, or a list of words",
+    ),
   prefix: z
     .string()
     .regex(/^[\w/][\w/:.-]{0,31}$/, "use at most 32 letters, digits and _/:.-")
     .optional()
-    .describe("what the run's namespace begins with"),
-  patience: positive(600).optional().describe("seconds that a command, or the recovery, may take"),
-  directory: text.optional().describe("where commands run and relative paths start"),
+    .describe("what the run's namespace begins with; `faultline_` by default"),
+  patience: positive(600)
+    .optional()
+    .describe("seconds for each command and for the recovery; 120 by default"),
+  directory: text
+    .optional()
+    .describe("where commands run and relative paths start; by default the folder of `--attach`'s file"),
 }) satisfies z.ZodType<Attachment>;
 
 /**

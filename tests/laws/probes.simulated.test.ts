@@ -104,7 +104,7 @@ describe("a stored run", () => {
   });
 
   it("gives the printed outage to the manual's line of jq", () => {
-    const manual = readFileSync(new URL("../../docs/reference/plans.md", import.meta.url), "utf8");
+    const manual = readFileSync(new URL("../../docs/reference/statistics.md", import.meta.url), "utf8");
     const [line] = manual.match(/^jq .*probes\.jsonl$/m);
     const seconds = Number(execSync(line, { cwd: folder, encoding: "utf8" }));
     expect(seconds).toBeGreaterThan(1);

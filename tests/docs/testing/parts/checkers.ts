@@ -9,7 +9,16 @@ import { listCheckers } from "../../../../src/catalogue.ts";
 import { builtins } from "../../../../src/registry.ts";
 import { requirementOf } from "../../../../systems/raftkv/explain/glossary.ts";
 import { names, read } from "../pages.ts";
-import { capitalized, code, codes, type Notes, type Parts, paragraphs, requireNames, table } from "./markdown.ts";
+import {
+  capitalized,
+  code,
+  codes,
+  type Notes,
+  type Parts,
+  paragraphs,
+  requireNames,
+  table,
+} from "./markdown.ts";
 import { CHECKERS, MODELS } from "./notes/checkers.ts";
 
 /** Names the checkers that only some defined workloads have, which `listCheckers` leaves out. */

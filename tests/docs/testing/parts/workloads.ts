@@ -51,9 +51,9 @@ export function workloadParts(): Parts {
     const [like, others = []] = [...earlier].find(([, others]) => sharedWith(others).length > 3) ?? [];
     const shared = sharedWith(others);
     const entry = paragraphs(
-`## ${name}`,
+      `## ${name}`,
       summaries(all),
-WORKLOADS[name] ?? "",
+      WORKLOADS[name] ?? "",
       table(
         ["Option", "Default", "Meaning", "Only for client"],
         rows.filter((row) => !shared.includes(row)),

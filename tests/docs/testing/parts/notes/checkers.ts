@@ -152,5 +152,6 @@ export const MODELS: Notes = {
   lease: `${LEASES}, and a lease may expire ten seconds late.`,
   registry: `${LEASES}, and a lease may expire ten seconds late.`,
   watch: "See [Watches](#watches).",
-  "watch-log": "`write` puts distinct values into one key, and `watch` and `final-watch` return `{revision, log}`.",
+  "watch-log":
+    "`write` puts distinct values into one key, and `watch` and `final-watch` return `{revision, log}`.",
 };

@@ -14,7 +14,8 @@ export const COMMANDS: Notes = {
   suite: "See [the guide to suites](../guides/suites.md), and [the fields of a suite](plans.md#suite).",
   check:
     "See [Check a history from another tool](../guides/check.md). For a stored run, a checker that needs the cluster's internal state, such as `raft-invariants`, keeps the verdict that the run recorded.",
-  preflight: "[The guide to `preflight`](../databases/preflight.md) explains the checks. Times need a unit here.",
+  preflight:
+    "[The guide to `preflight`](../databases/preflight.md) explains the checks. Times need a unit here.",
   replay:
     "`--step`, `--at`, `--on` and `--inspect-port` start the [debugger](../debugging/replay.md), unless you also give `--exec`. An identical replay exits as the original run did, and a replay that differs exits with 1. With `--exec`, the exit code is that of your shell command.",
   shrink:

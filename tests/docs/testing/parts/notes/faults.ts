@@ -7,7 +7,7 @@ export const FIELDS: Notes = {
   shape: "the [links to cut](#shapes-of-a-partition)",
   from: "hits only the connections that these callers open: a target such as `api`, or `clients` for Faultline's own clients",
   oneWay: "if `true`, hits only what the target sends, and not what it receives",
-  nth: "which requests or replies are hit, as a number or a list such as `[2, 5]`",
+  nth: "which requests or replies are hit, as a number or a list such as `[2, 5]`; the first by default",
   at: "with `nth`, whether a `request` or a `reply` is hit",
   aimMs: "waits up to this long for a system call, and crashes the node right after that call",
   atStartup: "with `aimMs`, restarts the node first, so that the crash interrupts its startup",
@@ -17,7 +17,7 @@ export const FIELDS: Notes = {
   on: "the node that receives the request, even if that node is cut off; by default the leader, and then the other nodes",
   chance: "how likely an event is to trigger the fault, from 0 to 1",
   lagMs: "the longest wait between the event and the fault",
-  holdMs: "how long the node stays down, paused or cut off",
+  holdMs: "how long each hit lasts, such as how long a node stays down, paused or cut off",
   event: "the event to wait for; only `event-hunt` and `defragment-hunt` use this field",
   f: "the operation that triggers the fault, such as `write`",
   whom: "the nodes to hit: `called` for the node that received the operation, `leader`, or `all`",
@@ -39,7 +39,10 @@ const ALL_REPLIES = "which replies are hit, as a number or a list; all by defaul
 const HELD_REPLY = "how long a reply is delayed, unless the heal comes sooner; 5000 by default";
 
 export const ENTRIES: { readonly [fault: string]: Entry } = {
-  flapping: { fields: { periodMs: "the network is cut for this long, then connected for this long, and so on" } },
+  "one-way": { fields: { shape: "`mute` if the node cannot send, or `deaf` if it cannot receive" } },
+  flapping: {
+    fields: { periodMs: "the network is cut for this long, then connected for this long, and so on" },
+  },
   outrun: {
     note: "The isolation lasts at most five minutes. For a short run, lower `raftkv.snapshotEvery` and `raftkv.catchUpEntries`, or `etcd.snapshotCount`.",
   },
@@ -69,8 +72,8 @@ export const ENTRIES: { readonly [fault: string]: Entry } = {
       byMs: "the size of each jump",
     },
   },
-  "region-outage": { fields: { target: "the region" } },
-  "region-partition": { fields: { target: "the region" } },
+  "region-outage": { fields: { target: "a region, or a [node](#targets) whose region is hit" } },
+  "region-partition": { fields: { target: "a region, or a [node](#targets) whose region is hit" } },
   delay: {
     fields: {
       delayMs: "the time that is added to each message",
@@ -132,9 +135,10 @@ export const ENTRIES: { readonly [fault: string]: Entry } = {
     fields: { idleMs: "how long a connection must have been idle" },
   },
   demote: {
-    note: "A demoted connection refuses writes with `25006` in PostgreSQL, `1290` in MariaDB and `READONLY` in Redis, so your service must replace its connections. Leave this fault out if your database has no standby. Leave it out too if your service detects standbys inside a stored function or a view, or with a MariaDB statement that it has prepared earlier, since these still report a primary.",
+    note: "A demoted connection refuses writes with `25006` in PostgreSQL, `1290` in MariaDB and `READONLY` in Redis, so your service must replace its connections, as ioredis does only with `reconnectOnError`. Leave this fault out if your database has no standby. Leave it out too if your service detects standbys inside a stored function or a view, or with a MariaDB statement that it has prepared earlier, since these still report a primary.",
     fields: {
-      keepOpen: "if `true`, the heal leaves connections to Redis open and read-only, as it always does for SQL",
+      keepOpen:
+        "if `true`, the heal leaves connections to Redis open and read-only, as it always does for SQL",
     },
   },
   "new-address": {
@@ -142,7 +146,7 @@ export const ENTRIES: { readonly [fault: string]: Entry } = {
   },
   "watch-outage": { note: "The fault hits a node that has a watch on etcd, a `SUBSCRIBE` or a `LISTEN`." },
   "disk-slow": {
-    note: "Other writes only reach the page cache, and do not wait. To imitate a disk that is slow for a whole simulated run, set `disk.syncMs` instead.",
+    note: "Ordinary writes only reach the page cache, and do not wait. To imitate a disk that is slow for a whole simulated run, set `disk.syncMs` instead.",
     fields: {
       latencyMs: "the time that is added to an fsync, or to a write with `O_SYNC`, `O_DSYNC` or `O_DIRECT`",
       probability: "how likely each of these is to be delayed; 1 by default",
@@ -176,7 +180,7 @@ export const ENTRIES: { readonly [fault: string]: Entry } = {
   },
   "transfer-cut": {
     fields: {
-      target: "the new leader",
+      target: "has no effect; the new leader is picked at random",
       whom: "the node to isolate: `leader` or `successor`",
       deaf: "if `true`, that node can still send, but receives nothing",
     },
@@ -188,14 +192,16 @@ export const ENTRIES: { readonly [fault: string]: Entry } = {
     },
   },
   restore: { fields: { ageMs: "in a system of services, the age of the backup; 2000 by default" } },
-  depose: { fields: { lagMs: "the time from the new leader's first commit until the old leader is resumed" } },
+  depose: {
+    fields: { lagMs: "the time from the new leader's first commit until the old leader is resumed" },
+  },
   quota: { fields: { room: "roughly how many bytes are left until the quota is reached" } },
   "at-call": {
-    note: "The command `explore` injects this fault, and the scripts of its findings show the values.",
+    note: "The command `explore` injects this fault for you.",
     fields: {
-      action: "what happens to the call or to its caller",
-      forMs: "how long that lasts",
-      calls: "in place of the other fields, a list of calls to hit, each with its action",
+      action: "`lost-request`, `lost-reply`, `closed-reply`, `late-request`, `late-reply`, `kill` or `pause`",
+      forMs: "how long the message is late, or the caller is down or paused",
+      calls: "in place of the other fields, a list of calls to hit, each with `action`, `from`, `to`, `operation` and `nth`",
     },
   },
   stall: {
@@ -228,12 +234,16 @@ export const ENTRIES: { readonly [fault: string]: Entry } = {
 export const ERROR_ROWS: readonly (readonly [protocol: string, errors: string, calls: string])[] = [
   ["HTTP", "429 503", "any request; the response has `Retry-After: 1`"],
   ["HTTP", "504 502 500", "any request"],
-  ["gRPC", "UNAVAILABLE DEADLINE_EXCEEDED INTERNAL", "any call; etcd returns only the first of these"],
+  ["gRPC", "UNAVAILABLE DEADLINE_EXCEEDED INTERNAL", "any call; calls to etcd get only `UNAVAILABLE` and its second form"],
   ["etcd", "etcd-timeout", "reads, writes, compactions and changes of leases"],
   ["etcd", "etcd-leader-failure etcd-connection-lost etcd-too-many-requests", "the same, except reads"],
   ["etcd", "etcd-no-space", "puts, and grants of leases"],
   ["etcd", "etcd-leader-changed", "reads"],
-  ["PostgreSQL", "40001", "statements and commits that can fail to serialize at the level that the caller has set"],
+  [
+    "PostgreSQL",
+    "40001",
+    "statements and commits that can fail to serialize at the level that the caller has set",
+  ],
   ["PostgreSQL", "40P01", "statements that can deadlock"],
   ["MariaDB", "1213", "statements that can deadlock"],
   ["Redis", "READONLY", "writes"],

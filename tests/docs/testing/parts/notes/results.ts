@@ -5,14 +5,16 @@ export const SUMMARY: Notes = {
   state: "the verdict, which is `valid` only if all `declarations` have held",
   commit: "the commit that was tested",
   overrides: "the flags that overrode the suite's file",
-  cells: "the result of each test; `retried` lists the real runs that were repeated because they decided nothing",
+  cells:
+    "the result of each test; `retried` lists the real runs that were repeated because they decided nothing",
   declarations:
     "each test, limit and finding, with its `result`: `held`, `broken` or `not checked`; the last two have a `why`, and the last also has a `step`",
   tracked:
     'the findings with their ids; a passing finding has `"state": "gone"`, and a finding that has come back has the field `regressed`',
   scripts: "how many runs each passing script has passed",
   unsaved: "the findings that are not saved in the repository",
-  findings: "the failing runs, grouped by the name of their violation; the findings with ids are in `tracked`",
+  findings:
+    "the failing runs, grouped by the name of their violation; the findings with ids are in `tracked`",
   methods: "for each metric, the version of the method that measured it",
   trend: "the slowdowns, what was compared, and the `references` of the limits",
   unreadable: "the stored findings and unfinished nights that could not be read",

@@ -25,7 +25,8 @@ export const WORKLOADS: Notes = {
     "On a real cluster, every user that this workload creates has the password `faultline`. Set `nested` and `sameStart` to `false` to avoid [known bugs of etcd](../databases/etcd.md).",
   quiet:
     "Under steady load, the next write often hides that a node forgot to resend a message or to wake a client. This workload therefore sends no writes between its bursts.",
-  snapshot: "This workload tests a backup that a client makes with range reads, and not `etcdctl snapshot save`.",
+  snapshot:
+    "This workload tests a backup that a client makes with range reads, and not `etcdctl snapshot save`.",
   lapse:
     "This workload needs real nodes, as with `--place processes`. The verdict is unknown unless the event of each selected check has happened, so the check `streams` needs a fault that leaves a node without a leader for several seconds. To use `compaction: revision` with etcd, set `compactionSeconds` to 300, and run for more than five minutes.",
   none: "The verdict is never valid, because no operation is checked.",
