@@ -113,7 +113,7 @@ export const PAGES: readonly Page[] = [
   {
     file: "api/checkers.md",
     title: "Check histories",
-    introduction: `All of this page is also exported by \`faultline/checkers\`, which needs neither Node nor other packages. See [the guide](../formats.md).${block(
+    introduction: `All of this page is also exported by \`faultline/checkers\`, which needs neither Node nor other packages. See [the guide](../../guides/check.md).${block(
       `declare const history: History;
 declare const transactions: History<TransactionSignature>;
 const registers = linearizable(register(), asCalled<RegisterCall>);`,

@@ -76,9 +76,7 @@ export const Study = z.strictObject({
     ),
   seeds: int(2, 10_000)
     .default(12)
-    .describe(
-      "runs of each configuration in each network; leave it out to let the study decide, up to 640",
-    ),
+    .describe("runs of each configuration in each network; leave it out to let the study decide, up to 640"),
   addsSeeds: z
     .boolean()
     .optional()

@@ -201,7 +201,8 @@ export const ENTRIES: { readonly [fault: string]: Entry } = {
     fields: {
       action: "`lost-request`, `lost-reply`, `closed-reply`, `late-request`, `late-reply`, `kill` or `pause`",
       forMs: "how long the message is late, or the caller is down or paused",
-      calls: "in place of the other fields, a list of calls to hit, each with `action`, `from`, `to`, `operation` and `nth`",
+      calls:
+        "in place of the other fields, a list of calls to hit, each with `action`, `from`, `to`, `operation` and `nth`",
     },
   },
   stall: {
@@ -234,7 +235,11 @@ export const ENTRIES: { readonly [fault: string]: Entry } = {
 export const ERROR_ROWS: readonly (readonly [protocol: string, errors: string, calls: string])[] = [
   ["HTTP", "429 503", "any request; the response has `Retry-After: 1`"],
   ["HTTP", "504 502 500", "any request"],
-  ["gRPC", "UNAVAILABLE DEADLINE_EXCEEDED INTERNAL", "any call; calls to etcd get only `UNAVAILABLE` and its second form"],
+  [
+    "gRPC",
+    "UNAVAILABLE DEADLINE_EXCEEDED INTERNAL",
+    "any call; calls to etcd get only `UNAVAILABLE` and its second form",
+  ],
   ["etcd", "etcd-timeout", "reads, writes, compactions and changes of leases"],
   ["etcd", "etcd-leader-failure etcd-connection-lost etcd-too-many-requests", "the same, except reads"],
   ["etcd", "etcd-no-space", "puts, and grants of leases"],
