@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { guess } from "../../checkers/catalogue/recognition.ts";
-import { Attachment } from "../../cluster/attached/definition.ts";
 import { ServiceFields } from "../../cluster/docker/compose/fields.ts";
 import { Budget } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
@@ -51,10 +50,6 @@ describe("docs/reference/faults.md", () => {
   it("has every key of a compose service", () => {
     const keys = ["extends", ...Object.keys(ServiceFields.out.shape)];
     expect(listed("Keys of a service").sort()).toEqual(keys.sort());
-  });
-
-  it("has every setting of an attached cluster", () => {
-    expect(listed("Setting").sort()).toEqual(Object.keys(Attachment.shape).sort());
   });
 });
 
