@@ -124,7 +124,7 @@ export class Node {
     this.#applier = new Applier(runtime, state, this.#host, this.#hub, options.observer);
     this.#server = this.#createServer();
     if (this.#refused !== undefined) runtime.exit(this.#refused);
-    else this.#storage.open(recovered, () => this.#start(hard, contents.tornBytes));
+    else this.#storage.open(recovered, () => this.#start(hard));
   }
 
   get store(): Store {
@@ -318,7 +318,7 @@ export class Node {
     });
   }
 
-  #start(hard: HardState, tornBytes: number): void {
+  #start(hard: HardState): void {
     this.#started = true;
     this.#observer?.started({
       core: this.raft,
@@ -327,7 +327,6 @@ export class Node {
       applied: this.#state.applied,
       state: this.#state.store,
       incarnation: this.#storage.incarnation,
-      tornBytes,
     });
     this.#peers.start();
     this.#server.start(this.#runtime);

@@ -19,10 +19,7 @@ import type {
 import type { ClientMessage, ServerMessage } from "./protocol.ts";
 
 /** A state, to be compared with those of other nodes. */
-export type Hashed = Pick<
-  Store,
-  "hash" | "digests" | "auth" | "revision" | "leaseIds" | "lease" | "contents"
->;
+export type Hashed = Pick<Store, "hash" | "digests" | "auth" | "revision" | "contents">;
 
 export interface NodeObserver {
   /** The node has recovered from its disk and is about to let its core take the first step. */
@@ -34,8 +31,6 @@ export interface NodeObserver {
     readonly state: Hashed;
     /** Counts the member's starts, which distinguishes the requests of one start from those of another. */
     readonly incarnation: number;
-    /** Bytes at the end of its log that could not be read. */
-    readonly tornBytes: number;
   }): void;
   /** Right after `takeReady`, before anything in the batch is sent, written or applied. */
   ready(ready: Ready): void;

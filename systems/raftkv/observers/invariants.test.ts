@@ -19,8 +19,6 @@ const stateOf = (leases: number, users: number) => ({
   digests: () => ({ keys: 1, leases, alarms: 1, users }),
   auth: { enabled: false } as Hashed["auth"],
   revision: 1,
-  leaseIds: () => [],
-  lease: () => undefined,
 });
 
 function watched() {
@@ -38,7 +36,6 @@ function watched() {
       applied: 0,
       state,
       incarnation: 1,
-      tornBytes: 0,
     });
     return observer;
   };

@@ -13,8 +13,7 @@ import type { SiteWatch } from "./coverage.ts";
 import type { GroundTruth } from "./ground-truth.ts";
 import { Journal, type JournalOptions } from "./journal.ts";
 import { KeyChronicle } from "./key-events.ts";
-import { LogChronicle } from "./log-events.ts";
-import type { Chronicle } from "./node-events.ts";
+import { LogChronicle, type Surroundings } from "./log-events.ts";
 import type { RoundTrips } from "./round-trip.ts";
 
 /** How many entries members may be apart while their difference can still be described. */
@@ -32,8 +31,6 @@ const PARTS: { readonly [part in keyof StateDigests]: string } = {
 interface Process {
   readonly journal: Journal;
   core: RaftCore | undefined;
-  /** How many bytes of its files have become durable; kept for the chronicle only. */
-  readonly durable: Map<string, number>;
   readonly synced: ((append: Append) => void) | undefined;
 }
 
@@ -42,7 +39,7 @@ export class InvariantWatch {
   readonly #journals: JournalOptions;
   readonly #sites: SiteWatch;
   readonly #truth: GroundTruth;
-  readonly #chronicle: Chronicle | undefined;
+  readonly #report: Surroundings["report"] | undefined;
   readonly #roundTrips: RoundTrips | undefined;
   readonly #logs: LogChronicle | undefined;
   readonly #keys: KeyChronicle | undefined;
@@ -54,12 +51,13 @@ export class InvariantWatch {
   /** Whom a leader counted when it committed without a quorum, as a clause. */
   #counted = "";
 
+  /** `report` gets the events from which a report tells what went on inside the nodes. */
   constructor(
     maxInflight: number,
     now: () => Nanos,
     sites: SiteWatch,
     truth: GroundTruth,
-    chronicle?: Chronicle,
+    report?: Surroundings["report"],
     roundTrips?: RoundTrips,
   ) {
     const check = new RaftCheck(true, now, (violation) => this.#noteCounted(violation));
@@ -68,15 +66,10 @@ export class InvariantWatch {
     this.#roundTrips = roundTrips;
     this.#sites = sites;
     this.#truth = truth;
-    this.#chronicle = chronicle;
-    this.#keys = chronicle && new KeyChronicle((node, kind, detail) => chronicle.note(node, kind, detail));
+    this.#report = report;
+    this.#keys = report && new KeyChronicle(report);
     this.#logs =
-      chronicle &&
-      new LogChronicle({
-        report: (node, kind, detail) => chronicle.note(node, kind, detail),
-        nameOf: check.nameOf,
-        askerOf: (entry) => truth.askerOf(entry),
-      });
+      report && new LogChronicle({ report, nameOf: check.nameOf, askerOf: (entry) => truth.askerOf(entry) });
   }
 
   /** What `member`, running at `node`, is to call. A new one for every incarnation. */
@@ -84,55 +77,33 @@ export class InvariantWatch {
     const { check } = this;
     const sites = this.#sites;
     const truth = this.#truth;
-    const chronicle = this.#chronicle;
+    const logs = this.#logs;
     const journal = new Journal(member, this.#journals);
-    const synced =
-      chronicle &&
-      ((append: Append): void => {
-        chronicle.synced(node, append);
-        this.#logs?.synced(node, append.entries);
-      });
-    const own: Process = { journal, core: undefined, durable: new Map(), synced };
+    const synced = logs && ((append: Append): void => logs.synced(node, append.entries));
+    const own: Process = { journal, core: undefined, synced };
     check.place(member, node);
     if (this.#processes.get(member)?.journal.isWriting) sites.reach("killed-before-sync");
     this.#processes.set(member, own);
-    let installed: { readonly index: Index; readonly state: Hashed } | undefined;
     return {
       started: (begun) => {
         own.core = begun.core;
         sites.started(member, node, begun);
-        chronicle?.recovered(node, begun);
+        this.#report?.(node, "recovered", { term: begun.hard.term, snapshot: begun.applied });
         this.#keys?.loaded(node, begun.state);
-        this.#logs?.recovered(node, begun.core, begun.storage);
+        logs?.recovered(node, begun.core, begun.storage);
         const wasSound = check.violation === undefined;
         journal.started(begun);
         if (wasSound) this.#compare(begun.applied, begun.state);
       },
       ready: (batch) => {
-        const { core } = own;
-        // Only after a snapshot was restored does the core go by its members.
-        if (installed !== undefined && core !== undefined) {
-          chronicle?.installed(
-            node,
-            member,
-            { ...installed, configuration: core.configuration },
-            check.nameOf,
-          );
-          installed = undefined;
-        }
-        if (core !== undefined) this.#logs?.ready(node, core, batch);
-        chronicle?.readsAllowed(node, batch);
+        if (own.core !== undefined) logs?.ready(node, own.core, batch);
         journal.ready(batch);
       },
       commitAdvanced: () => journal.commitAdvanced(),
-      written: (append, path, end) => {
-        journal.written(append, path, end);
-        chronicle?.written(node, member, append, own.durable.get(path) === end);
-      },
+      written: (append, path, end) => journal.written(append, path, end),
       received: (message) => journal.received(message),
       sent: (message) => {
         sites.sent(node, message);
-        chronicle?.sent(node, message, check.nameOf);
         journal.sent(message);
       },
       proposed: (command, data) => truth.proposed(command, data),
@@ -153,7 +124,7 @@ export class InvariantWatch {
         check.fail(new Violation("equal-state", member, entry.term, entry.index, explanation));
       },
       restored: (index, state) => {
-        if (chronicle !== undefined) installed = { index, state };
+        this.#report?.(node, "installed", { index });
         this.#keys?.loaded(node, state);
         if (check.violation !== undefined) return;
         journal.restored(index, state);
@@ -172,7 +143,6 @@ export class InvariantWatch {
   watchDisk(disk: Pick<SimulatedDisk, "onDurable">, member: () => MemberId): void {
     disk.onDurable((path, _from, to) => {
       const own = this.#processes.get(member());
-      if (this.#chronicle !== undefined) own?.durable.set(path, to);
       own?.journal.durable(path, to, own.synced);
     });
   }

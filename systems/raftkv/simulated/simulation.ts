@@ -18,7 +18,7 @@ import { describeMessage, messageFields } from "../observers/describe.ts";
 import { GroundTruth } from "../observers/ground-truth.ts";
 import { InvariantWatch } from "../observers/invariants.ts";
 import { listKeys } from "../observers/key-events.ts";
-import { Chronicle } from "../observers/node-events.ts";
+import type { Surroundings } from "../observers/log-events.ts";
 import { ProgressWatch } from "../observers/progress/watch.ts";
 import { RoundTrips } from "../observers/round-trip.ts";
 import type { RaftKvOptions } from "../options.ts";
@@ -58,11 +58,13 @@ function attach(cluster: Simulation<RaftKvOptions>): SimulationHooks {
   const coverage = new SiteWatch(cluster, maxInflightMessages);
   const truth = new GroundTruth(coverage, now);
   truths.set(cluster.runtime, truth);
-  const chronicle = cluster.recording ? new Chronicle(now, note) : undefined;
-  if (chronicle !== undefined) truth.onCarriedOut(note);
+  const report: Surroundings["report"] | undefined = cluster.recording
+    ? (node, kind, detail) => note({ time: now(), node, kind, detail })
+    : undefined;
+  if (cluster.recording) truth.onCarriedOut(note);
   // As in a node's own restoration: what a planted bug loses in a snapshot is for the clients' checkers to see.
   const roundTrips = cluster.plan.bug === "" ? new RoundTrips() : undefined;
-  const invariants = new InvariantWatch(maxInflightMessages, now, coverage, truth, chronicle, roundTrips);
+  const invariants = new InvariantWatch(maxInflightMessages, now, coverage, truth, report, roundTrips);
   const progress = new ProgressWatch(cluster);
   const roster = new Roster(cluster, invariants, progress);
   const operator = new Operator(cluster, roster);
