@@ -23,7 +23,6 @@ const MOCKING = [
   "cluster/attached/kubernetes/lifecycle.test.ts",
   "cluster/privileges.test.ts",
   "cluster/services/prepared/results.test.ts",
-  "cluster/simulator/elsewhere.test.ts",
   "cluster/simulator/node/review/exports.test.ts",
   "core/runner/memory.test.ts",
   "core/runtime/heap.test.ts",

@@ -1,7 +1,6 @@
 /** Validates a plan before anything boots, whether it came from the command line or from code. */
 
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
-import { withFittingAdvice } from "../../cluster/simulator/programs/launch.ts";
 import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Fault } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { IDLE, type NodeId } from "../../core/history/op.ts";
@@ -65,12 +64,8 @@ export function requireVersions(plan: Plan, system: SystemDefinition): void {
     );
   const isProgram = !isModel && (services !== undefined || plan.linuxPrograms?.includes(name));
   if (field !== undefined && plan.place === "simulated" && !isProgram)
-    throw withFittingAdvice(
-      system,
-      plan,
-      new UsageError(
-        `${field}: simulated nodes all run one version; add --place processes or --place docker`,
-      ),
+    throw new UsageError(
+      `${field}: simulated nodes all run one version; add --place processes or --place docker`,
     );
   if (plan.upgrade === undefined && plan.faults.includes("upgrade") && !isModel)
     throw new UsageError("fault upgrade needs the new version: add --upgrade-to BINARY, or an image");

@@ -73,11 +73,7 @@ export class Guests {
   /** An endless loop has ended the run. */
   #stuck = false;
 
-  /** `beforeProcesses` is a sentence that says what must change before the system can run as processes. */
-  constructor(
-    simulation: Simulation,
-    { syncsDirectories = (_node: string): boolean => false, beforeProcesses = "" } = {},
-  ) {
+  constructor(simulation: Simulation, syncsDirectories = (_node: string): boolean => false) {
     if (!(simulation instanceof Machines)) throw new TypeError("guests need the simulator's own machines");
     const { world, links, nodes, plan } = simulation;
     patchNode();
@@ -104,7 +100,7 @@ export class Guests {
         remarks.omit({
           what: `${setting} in ${nameOf(node)}`,
           why: "it has no effect in the simulator",
-          remedy: beforeProcesses || "Run with `--place processes`.",
+          remedy: "Run with `--place processes`.",
         }),
       sent(from, to, bytes) {
         if (from !== to && isRealServerHello(bytes))

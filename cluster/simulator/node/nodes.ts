@@ -21,7 +21,6 @@ import type { Step } from "../../services/start/job.ts";
 import { jobOf } from "../../services/start/project.ts";
 import { isRestarted, RESTART_DELAY } from "../../services/supervisor.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
-import { advisedFor, beforeProcesses } from "../elsewhere.ts";
 import { guestPath } from "../files/host-paths.ts";
 import type { Launcher, ProgramEnd } from "../launcher.ts";
 import type { Machines } from "../machines.ts";
@@ -75,11 +74,9 @@ export class GuestNodes {
     const patterns = [...launches.keys()].map(
       (node) => [node, serviceAt(services, node).definition.logs ?? {}] as const,
     );
-    this.guests = new Guests(simulation, {
-      beforeProcesses: beforeProcesses([...launches.values()]),
-      syncsDirectories: (node) =>
-        services.some(({ nodes, definition }) => nodes.includes(node) && definition.syncsDirectories),
-    });
+    this.guests = new Guests(simulation, (node) =>
+      services.some(({ nodes, definition }) => nodes.includes(node) && definition.syncsDirectories),
+    );
     this.#machines = this.guests.machines;
     this.#system = system;
     this.logs = new NodeLogs(this.#machines, new Map(patterns));
@@ -239,14 +236,6 @@ export class GuestNodes {
     return this.guests.surroundings.addresses.openPorts(node);
   }
 
-  /** The message, which recommends a real backend only if the nodes can run there. */
-  qualified(message: string): string {
-    return advisedFor(
-      Array.from(this.#nodes.values(), ({ launch }) => launch),
-      message,
-    );
-  }
-
   /** What may say why a node does not boot, beyond the end of its log. */
   bootNotes(node: NodeId): string[] {
     const life = this.logs.latest(node);
@@ -258,9 +247,7 @@ export class GuestNodes {
       ...(refused.length === 0
         ? []
         : [
-            this.qualified(
-              `The simulator refused it ${refused.join(", ")}. If it cannot do without these, use --place processes.`,
-            ),
+            `The simulator refused it ${refused.join(", ")}. If it cannot do without these, use --place processes.`,
           ]),
     ];
   }

@@ -23,7 +23,6 @@ import {
   type System,
   specOf,
   whyNotSimulated,
-  withFittingAdvice,
   withLimits,
 } from "./launch.ts";
 
@@ -81,12 +80,8 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
           )
         : servicesOf(system, plan).flatMap(({ abilities = [] }) => abilities);
       const servers = servicesOf(system, plan).filter((service) => kindOf(service) === "lockstep");
-      try {
-        for (const { definition, plan: own } of servers)
-          checkLockstep(definition, optionsOf(definition, own), own);
-      } catch (error) {
-        throw withFittingAdvice(system, plan, error);
-      }
+      for (const { definition, plan: own } of servers)
+        checkLockstep(definition, optionsOf(definition, own), own);
       const lacking = system.services === undefined && servers.length > 0 ? LOCKSTEP_LACKS : {};
       const logged = hasGuestEvents(system, launches) ? (["events"] as const) : [];
       const stalls = [...launches.values()].some(canStall) ? (["stalls"] as const) : [];
@@ -98,12 +93,8 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
       // Loaded late: most runs have no guests.
       await import("../libraries.ts");
       const { guestSystem } = await import("./system.ts");
-      try {
-        const { host, services } = await guestSystem(system, plan, watching, needs);
-        return await simulatedPlace(host, connect, () => services).boot(plan, watching, needs);
-      } catch (error) {
-        throw withFittingAdvice(system, plan, error);
-      }
+      const { host, services } = await guestSystem(system, plan, watching, needs);
+      return await simulatedPlace(host, connect, () => services).boot(plan, watching, needs);
     },
   };
 }

@@ -41,7 +41,6 @@ export async function runOrFallBack(
     if (!nodes.isUp) guests.requireAddons();
     return verdict;
   } catch (error) {
-    if (error instanceof UsageError) error.message = nodes.qualified(error.message);
     if (!(error instanceof UsageError) || refused().length === 0) throw error;
     const lack = lacksSupervisor();
     if (lack !== undefined)

@@ -1,6 +1,5 @@
 /** How each service runs in the simulator. A program runs there what it runs as a process. */
 
-import { unlessThrown } from "../../../core/attempt.ts";
 import type { Ability } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import { suggestion } from "../../../core/names.ts";
@@ -17,7 +16,6 @@ import { withServices } from "../../services/settings.ts";
 import { stepsOf } from "../../services/start/job.ts";
 import { jobOf } from "../../services/start/project.ts";
 import type { SimulatedSystem } from "../definition.ts";
-import { advisedFor } from "../elsewhere.ts";
 import { runsGo } from "../linux/go/detect.ts";
 import { lacksSupervisor } from "../linux/supervisor/sandbox.ts";
 import { LOCKSTEP_LACKS } from "../lockstep/check.ts";
@@ -116,19 +114,8 @@ export function launchesOf(system: System, plan: Plan): ReadonlyMap<NodeId, Simu
       }
       launches.set(node, { ...launch, isLinux });
     }
-  if (obstacles.size > 0) throw new UsageError(advisedFor([...launches.values()], [...obstacles].join("\n")));
+  if (obstacles.size > 0) throw new UsageError([...obstacles].join("\n"));
   return launches;
-}
-
-/** The error of a simulated plan. It recommends a real backend only if the system can run there. */
-export function withFittingAdvice(system: System, plan: Plan, error: unknown): unknown {
-  if (!(error instanceof UsageError)) return error;
-  // The error may be about the versions.
-  const plain = { ...plan, nodeVersions: undefined, upgrade: undefined };
-  const launches = (): Launch[] =>
-    guestsOf(system, plain).flatMap(({ nodes }) => nodes.map((node) => unchecked(system, plain, node)));
-  error.message = advisedFor(unlessThrown(launches, []), error.message);
-  return error;
 }
 
 /** Each plan asks several times. */

@@ -200,12 +200,12 @@ while True:
     client, (address, _) = server.accept()
     if address == "127.0.0.1" and client.recv(999): client.send(b"HTTP/1.1 404 Not Found\\r\\nContent-Length: 0\\r\\n\\r\\n")
     client.close()`);
-  it("reaches a server that admits only loopback, and says what keeps it from running as processes", async () => {
+  it("reaches a server that admits only loopback, and names the option that has no effect", async () => {
     await expectEnd(guarded, "init store", 0, /has opened 7001 \(HTTP\)/);
     const filled = variant(guarded, (text) => text.replace(/fillIn\("(write|read)"\)/g, "() => null"));
     const line = `run ${filled}${CALM} --workload none --verbose`;
     const { out } = await commands.run(line.split(" "), { cwd: guarded.home });
-    expect(out.replace(/\s+/g, " ")).toMatch(/SO_TIMESTAMP.*Before you can use `--place processes`, replace/);
+    expect(out.replace(/\s+/g, " ")).toMatch(/SO_TIMESTAMP.*--place processes/);
   });
 
   const failing = onLoopback("raise SystemExit(3)");

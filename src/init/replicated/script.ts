@@ -2,7 +2,6 @@
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { quoted } from "../../../cluster/shell.ts";
-import { withoutRealBackends } from "../../../cluster/simulator/elsewhere.ts";
 import { ScriptTrace, type TracedCommand } from "../../../cluster/simulator/linux/script-trace.ts";
 import { lacksSupervisor } from "../../../cluster/simulator/linux/supervisor/sandbox.ts";
 import { OBSERVER, type Observed } from "../../../cluster/simulator/programs/observer.ts";
@@ -186,7 +185,6 @@ async function clusterOfScript(
 ): Promise<(FoundCluster & { oldData(): Promise<UsageError | undefined> }) | UsageError> {
   const { name, settings } = script;
   const lack = lacksSupervisor();
-  // The script is only watched in the simulator, so no other backend is a remedy.
   if (lack !== undefined)
     return new UsageError(`init cannot run ${name} in the simulator: ${withoutRealBackends(lack)}`);
   const { trace, status, log, address, failure } = await runOf(tree, script);
@@ -308,4 +306,12 @@ async function untilQuiet({ runtime }: ClientContext, trace: ScriptTrace): Promi
       seen.add(news).add(command);
     }
   }
+}
+
+/** The script is only watched in the simulator, so no other backend is a remedy. */
+function withoutRealBackends(message: string): string {
+  return message.replace(
+    /(, or|;) (use|add) --place (processes|docker)( or --place docker)?| If it cannot do without these, use --place processes\./g,
+    "",
+  );
 }

@@ -8,7 +8,6 @@ function check(fields) {
   return () => requireVersions({ ...plan, nodeVersions: { n1: "old" } }, system);
 }
 
-it("recommends real backends for several versions only if the nodes can run there", () => {
+it("recommends real backends for several versions", () => {
   expect(check({})).toThrow(/one version; add --place processes or --place docker$/);
-  expect(check({ daemonizes: true })).toThrow(/one version\nThe definition runs only in the simulator/);
 });
