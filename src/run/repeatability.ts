@@ -7,8 +7,6 @@ import {
   type WatchedRun,
   watchedPlace,
 } from "../../cluster/simulator/divergence.ts";
-import { applicationsIn } from "../../cluster/simulator/node/recording/application.ts";
-import type { SitesWatching } from "../../cluster/simulator/node/recording/record.ts";
 import { hasEndlessLoop } from "../../cluster/simulator/program-crash.ts";
 import { launchesOf } from "../../cluster/simulator/programs/launch.ts";
 import type { World } from "../../cluster/simulator/world/world.ts";
@@ -80,20 +78,9 @@ export async function withCallSites(
 ): Promise<Run | undefined> {
   if (result.validity !== "invalid" || !needsReplay(result, resolved)) return undefined;
   if (result.counts.events > TRACEABLE || !mayHaveSites(resolved)) return undefined;
-  const trace = async (applications: readonly string[]): Promise<Run | undefined> => {
-    const test = await freshTest(resolved);
-    const boot: typeof test.place.boot = (plan, watching, needs) =>
-      test.place.boot(plan, { ...watching, applications } as SitesWatching, needs);
-    const sink = { ...UNRECORDED, messages: true, callSites: true, signal };
-    const traced = await runMasked({ ...test, place: { ...test.place, boot } }, sink);
-    return isDeepStrictEqual(courseOf(traced.result), courseOf(result)) ? traced : undefined;
-  };
-  const traced = await trace([]);
-  const guests = [...launchesOf(withPrograms(resolved.system), resolved.plan)].filter(
-    ([, { isLinux }]) => !isLinux,
-  );
-  const applications = applicationsIn(guests, traced?.messages ?? [], result.phases.load ?? 0);
-  return (applications.length > 0 && (await trace(applications))) || traced;
+  const sink = { ...UNRECORDED, messages: true, callSites: true, signal };
+  const traced = await runMasked(await freshTest(resolved), sink);
+  return isDeepStrictEqual(courseOf(traced.result), courseOf(result)) ? traced : undefined;
 }
 
 function mayHaveSites({ system, plan }: Resolved): boolean {

@@ -19,22 +19,16 @@ interface Message {
   readonly serves?: unknown;
 }
 
-/** A project with the counters as packages. Its own code is one line. */
+/** A project whose counter is an installed package. */
 function installed(): Project {
   const project = open();
-  return project
-    .write("site-packages/shop/__main__.py", project.read("tasks.py"))
-    .write("node_modules/shop/index.js", project.read("counter.cjs"))
-    .write("node_modules/shop/package.json", { dependencies: { ioredis: "*" } })
-    .write("package.json", { type: "module", dependencies: { shop: "*" } })
-    .write("index.cjs", 'require("shop").start();\n');
+  return project.write("site-packages/shop/__main__.py", project.read("tasks.py"));
 }
 
 it.each([
   ["threaded.py", "/usr/bin/python3 threaded.py", open],
   ["tasks.py", "/usr/bin/python3 tasks.py", open],
   ["site-packages/shop/__main__.py", "/usr/bin/python3 -m shop", installed],
-  ["node_modules/shop/index.js", "node index.cjs", installed],
 ])("each call to Redis has its line of %s, and the account shows no poll", async (file, COMMAND, make) => {
   const project = make();
   const prints = [new RegExp(`increment.*SET count 1 .*${basename(file)}:`)];

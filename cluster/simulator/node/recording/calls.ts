@@ -50,7 +50,7 @@ export interface Evidence {
 }
 
 export class CallTracker {
-  readonly #stacks: StackReader;
+  readonly #stacks = new StackReader();
   /** A loop with a storage gives each of its callbacks the context in which it was scheduled. */
   readonly #mark = new AsyncLocalStorage<unknown>();
   readonly #causes = new WeakMap<object, Call>();
@@ -104,10 +104,6 @@ export class CallTracker {
 
   readonly #hooks = { init: guarded(this.#created), promiseResolve: guarded(this.#resolved) };
   readonly #hook = createHook(this.#hooks);
-
-  constructor(applications: readonly string[]) {
-    this.#stacks = new StackReader(applications);
-  }
 
   follow(loop: EventLoop): void {
     loop.storages.add(this.#mark);

@@ -6,7 +6,6 @@ import { built } from "../../../installation.ts";
 import { guestPath, hostPath } from "../../files/host-paths.ts";
 import { MOST_CALLERS, Sources } from "../../sources.ts";
 import { isLoaded, unedited, writtenAt } from "../modules/source-maps.ts";
-import { PACKAGE } from "./application.ts";
 
 export interface Stack {
   /** The same object for the same line and callers. */
@@ -17,6 +16,7 @@ export interface Stack {
 }
 
 const DEPTH = 50;
+const PACKAGE = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/;
 const INSTALLATION = guestPath(fileURLToPath(built));
 /** Parts of Node that keep what they are given, and write it later. */
 const QUEUEING = /^node:(?:internal\/deps\/(undici)|_(http)_(?:client|agent)|internal\/(fs)\/streams)/;
@@ -31,12 +31,6 @@ export class StackReader {
   readonly #sites = new Map<string, CallSite>();
   readonly #returns = new Map<CallSite, CallSite>();
   readonly #sources = new Sources();
-  readonly #applications: readonly string[];
-
-  /** The code of these packages counts as the user's. */
-  constructor(applications: readonly string[]) {
-    this.#applications = applications;
-  }
 
   /** The stack below the latest call of `top`. */
   read(top: (...args: never[]) => unknown): Stack {
@@ -87,7 +81,7 @@ export class StackReader {
 
   #classify(file: string, frame: NodeJS.CallSite): Origin {
     if (this.#origins.has(file)) return this.#origins.get(file);
-    if (!isLoaded(file) || file.startsWith(INSTALLATION) || this.#libraryOf(file) !== undefined) {
+    if (!isLoaded(file) || file.startsWith(INSTALLATION) || PACKAGE.test(file)) {
       this.#origins.set(file, packageOf(file));
       return this.#origins.get(file);
     }
@@ -102,12 +96,7 @@ export class StackReader {
     // Only the map of a bundle tells its packages from the user's code.
     const at = writtenAt(unedited({ file, line, column }));
     if (at === undefined) return undefined;
-    return this.#libraryOf(at.file) ?? this.#sources.site(at.file, at.line, functionId);
-  }
-
-  #libraryOf(file: string): string | undefined {
-    const name = PACKAGE.exec(file)?.[1];
-    return name === undefined || this.#applications.includes(name) ? undefined : name;
+    return PACKAGE.exec(at.file)?.[1] ?? this.#sources.site(at.file, at.line, functionId);
   }
 }
 

@@ -6,16 +6,7 @@ import type { SimulatedSystem } from "../../definition.ts";
 import type { Guests } from "../guests.ts";
 import { GuestRecorder } from "./recorder.ts";
 
-export interface SitesWatching extends Watching {
-  /** The packages whose lines are call sites too. */
-  readonly applications?: readonly string[];
-}
-
-export function record(
-  guests: Guests,
-  system: RealSystem & SimulatedSystem,
-  { callSites, applications }: SitesWatching,
-): void {
+export function record(guests: Guests, system: RealSystem & SimulatedSystem, { callSites }: Watching): void {
   const { messages, plan, world } = guests.machines;
   if (messages === undefined) return;
   const services = servicesOf(system, plan);
@@ -26,7 +17,6 @@ export function record(
     ),
     wantsFields: plan.services !== undefined,
     followed: services.flatMap(({ nodes, standIn }) => (standIn === undefined ? nodes : [])),
-    applications,
     now: () => world.now,
   });
   messages.recorder = recorder;

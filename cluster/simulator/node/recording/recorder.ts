@@ -26,8 +26,6 @@ export interface RecorderSettings {
   readonly wantsFields?: boolean;
   /** The nodes whose calls are followed. */
   readonly followed: readonly NodeId[];
-  /** The packages whose code counts as the user's. */
-  readonly applications?: readonly string[] | undefined;
   now(): Nanos;
 }
 
@@ -64,7 +62,7 @@ const MOST_FILE_OPERATIONS = 30_000;
 const MOST_OPEN = 50_000;
 
 export class GuestRecorder implements Recorder {
-  readonly calls: CallTracker;
+  readonly calls = new CallTracker();
   readonly #settings: RecorderSettings;
   readonly #listener: Listener<Piece>;
   readonly #connections = new WeakMap<object, Connection>();
@@ -86,7 +84,6 @@ export class GuestRecorder implements Recorder {
   constructor(settings: RecorderSettings) {
     let exchanges = 0;
     this.#settings = settings;
-    this.calls = new CallTracker(settings.applications ?? []);
     this.#listener = {
       schemas: new Schemas(settings.protobuf),
       wantsFields: settings.wantsFields === true,
