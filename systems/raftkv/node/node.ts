@@ -90,7 +90,7 @@ export class Node {
     this.#farewell = 2 * options.electionTicks;
 
     const recovered = known ?? this.#recover();
-    const { contents, snapshot, hard } = recovered;
+    const { snapshot, hard } = recovered;
     const applied = snapshot?.meta.index ?? 0;
     const state: State = {
       store: snapshot?.store ?? new Store({ bug: options.bug }),
@@ -326,7 +326,6 @@ export class Node {
       hard,
       applied: this.#state.applied,
       state: this.#state.store,
-      incarnation: this.#storage.incarnation,
     });
     this.#peers.start();
     this.#server.start(this.#runtime);

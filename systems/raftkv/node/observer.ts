@@ -29,8 +29,6 @@ export interface NodeObserver {
     readonly hard: HardState;
     readonly applied: Index;
     readonly state: Hashed;
-    /** Counts the member's starts, which distinguishes the requests of one start from those of another. */
-    readonly incarnation: number;
   }): void;
   /** Right after `takeReady`, before anything in the batch is sent, written or applied. */
   ready(ready: Ready): void;

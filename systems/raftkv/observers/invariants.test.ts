@@ -35,7 +35,6 @@ function watched() {
       hard,
       applied: 0,
       state,
-      incarnation: 1,
     });
     return observer;
   };
