@@ -1,5 +1,4 @@
-import { describe, expect, it } from "vitest";
-import type { Json } from "../../../core/history/op.ts";
+import { expect, it } from "vitest";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
 import { run } from "../../../core/runner/run.ts";
 import { systemTest } from "../../../core/testing/thorough.ts";
@@ -16,9 +15,13 @@ const script = [
   { f: "act", value: { user: "user0", how: "nested put", access: "write", from: 0, to: 1 } },
 ].map((call) => ({ ...call, at: 0, thread: 0 }));
 
-async function contrasted(input: PlanInput, played = play) {
+async function contrasted(input: PlanInput, played = play, hints = {}) {
   const plan = parsePlan({ workload: "rights", nodes: 3, faults: [], script, seed: 1, ...input });
-  return contrasts(plan, await played(plan), { run: played, system: raftkv, workload: workloadOf(plan) });
+  return contrasts(plan, await played(plan), {
+    run: played,
+    system: raftkv,
+    workload: { ...workloadOf(plan), ...hints },
+  });
 }
 
 systemTest(
@@ -64,55 +67,15 @@ it("says nothing of a run that holds", async () => {
   expect(await contrasted({})).toBeUndefined();
 });
 
-describe("experiments tell apart", () => {
-  const put = (value: string) => ["put", { key: "kv/0", value }] as const;
-  const tried = async (workload: string, bug: string, ...calls: (readonly [string, Json])[]) =>
-    (await contrasted({ workload, bug, script: calls.map(([f, value]) => ({ at: 0, thread: 0, f, value })) }))
-      ?.experiments;
-
-  systemTest("a read that goes one revision too far from one that shows the newest", async () => {
-    const shown = (bug: string) =>
-      tried("kv", bug, put("1"), ["range", { key: "kv/0", revision: 1, limit: 1 }]);
-    const at = (modRevision: number) => [{ answer: { revision: 3, entries: [{ modRevision }] } }];
-    expect(await shown("read-at-next-revision")).toMatchObject(at(2));
-    expect(await shown("limit-forgets-revision")).toMatchObject(at(3));
-  });
-
-  it("which number of a key is compared in the place of another", async () => {
-    const compare = [{ key: "kv/0", target: "mod", operator: "=", operand: 3 }];
-    const outcomes = await tried("kv", "compare-mixes-revisions", put("1"), put("2"), ["txn", { compare }]);
-    expect(outcomes?.map(({ found }) => found)).toEqual([
-      undefined,
-      expect.stringContaining("comparing the create revision instead"),
-    ]);
-  });
-
-  systemTest("a wrong check of rights from none", async () => {
-    const keys = { user: "user0", from: 0, to: 1 };
-    const allowed = async (bug: string) => {
-      const outcomes = await tried(
-        "rights",
-        bug,
-        ["setup", null],
-        ["enrol", { user: "user0" }],
-        ["grant", { ...keys, access: "read" }],
-        ["act", { ...keys, how: "nested put", access: "write" }],
-      );
-      return outcomes?.map(({ answer }) => answer);
-    };
-    expect(await allowed("any-right-suffices")).toEqual([{ allowed: false }]);
-    expect(await allowed("nested-txn-unchecked")).toEqual([{ allowed: true }]);
-  });
-
-  it("a range that misses the newest key from one that misses all, or is a revision behind", async () => {
-    const range = ["range", ["k0/", "k00"], null];
-    const outcomes = await tried(
-      "append",
-      "txn-range-misses-new",
-      ["txn", [["append", "k0/0", 1]]],
-      ["txn", [range]],
-    );
-    expect(outcomes?.map(({ found }) => found)).toEqual([undefined, undefined]);
-    expect(JSON.stringify(outcomes?.[1]?.answer)).toContain('"k0/0",[1,0]');
-  });
+systemTest("runs a workload's experiments, which tell a wrong check of rights from none", async () => {
+  const grant = { ...script[0], f: "grant", value: { user: "user0", access: "read", from: 0, to: 1 } };
+  const experiments = (calls) => [
+    { change: "without a permission", calls: calls.filter(({ f }) => f !== "grant") },
+  ];
+  const allowed = async (bug: string) => {
+    const found = await contrasted({ bug, script: script.toSpliced(2, 0, grant) }, play, { experiments });
+    return found?.experiments?.map(({ answer }) => answer);
+  };
+  expect(await allowed("any-right-suffices")).toEqual([{ allowed: false }]);
+  expect(await allowed("nested-txn-unchecked")).toEqual([{ allowed: true }]);
 });

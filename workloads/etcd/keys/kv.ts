@@ -26,7 +26,6 @@ import { parseOptions } from "../../options.ts";
 import type { KvApi } from "../client/api.ts";
 import type { ResponseOp } from "../client/request.ts";
 import { patience } from "../client/wait-limit.ts";
-import { kvExperiments } from "../experiments.ts";
 import { revisionOf, sendRead, sendWrite } from "../requests.ts";
 import { kvStandIns, simplerKv } from "../simpler.ts";
 import { awaitUnfinished, follow, followAll } from "../watch/following.ts";
@@ -74,7 +73,6 @@ export const kvWorkload: WorkloadFactory<KvApi> = {
   summary: "reads, writes, transactions, leases and compactions match a single copy of etcd's store",
   simpler: simplerKv,
   standIns: kvStandIns,
-  experiments: kvExperiments,
   revisions: ["revision", "start", "until", "operand", "compact"],
   swarm: {
     weight: 5,

@@ -32,7 +32,6 @@ import { type Behaviour, stateful } from "../../stateful.ts";
 import { ApiError, type KvApi, type KvRequest } from "../client/api.ts";
 import { attemptWrite, ok } from "../client/outcome.ts";
 import type { AuthRequest } from "../client/request.ts";
-import { permissionExperiments } from "../experiments.ts";
 import { KvClient, txn } from "../requests.ts";
 
 const Options = z.strictObject({
@@ -58,7 +57,6 @@ export const rights: WorkloadFactory<KvApi> = {
   summary: "grants and revokes permissions on key ranges: users can do exactly what is permitted",
   // A change of a right and an act that it concerns have to meet.
   narrow: { users: 1, keys: 2, newcomers: 0, changes: 0.5 },
-  experiments: permissionExperiments,
   simpler: simplifier<PermissionsSignature>({ act: simplerAct }),
   swarm: {
     weight: 3,

@@ -24,7 +24,6 @@ import { beforeWriting } from "../client/adapter.ts";
 import type { KvApi, KvResponse } from "../client/api.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { KeyValue, RangeRequest, RangeResponse, Revision } from "../client/request.ts";
-import { appendExperiments } from "../experiments.ts";
 import { type Guard, guarded } from "../guarded.ts";
 import { txn, unchanged } from "../requests.ts";
 
@@ -58,7 +57,6 @@ export const append: WorkloadFactory<KvApi> = {
   name: "append",
   summary: "transactions that append to lists and read them are strictly serializable",
   simpler: simplerTransactions,
-  experiments: appendExperiments,
   swarm: { options: transactionSwarm },
   create: ({ options }) =>
     workloadOf(parseOptions("append", AppendOptions, options), {
