@@ -2,16 +2,15 @@
  * Traces when an endpoint is lost and when it is back, for `core/runner/attached/lost-endpoints.ts`. An endpoint is examined only
  * after a request to its node has failed, since servers log the connections that send nothing.
  */
-import { lookup } from "node:dns/promises";
 import type { Nanos, NodeId, Op, Process } from "../../core/history/op.ts";
 import { ENDPOINT_BACK, ENDPOINT_LOST } from "../../core/runner/attached/lost-endpoints.ts";
-import { SECOND, seconds } from "../../core/runtime/runtime.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import { isPlain, symptomOf as symptomOfError } from "../../core/timeline/symptoms.ts";
 import { patternOf } from "../../core/timeline/tracks.ts";
 import type { RealRuntime } from "../real/runtime.ts";
 import type { Attached } from "./attachment.ts";
-import { adviceOnLoss, FOR_KUBERNETES, type Obstacle, obstacleAt, symptomOf } from "./obstacles.ts";
+import { FOR_KUBERNETES, type Obstacle, obstacleAt, symptomOf } from "./obstacles.ts";
 import { shown, type Target } from "./targets.ts";
 
 /** A node is not examined again so soon, nor for a familiar unclear error so soon after a success. */
@@ -21,19 +20,15 @@ const PAUSE: Nanos = SECOND / 4;
 export const CONNECT_MS = 2_000;
 /** Errors that quote their data may all differ, so only this many get an examination of their own. */
 const MOST_FAMILIAR = 10;
-/** A message gives the lengths of so many earlier losses. */
-const SHOWN = 5;
+const OTHER_CAUSES =
+  "If the endpoint is a tunnel, the tunnel may have ended; run it in a loop. If the node has come back at a new address, give an endpoint that follows the node.";
 
 interface Watch {
   readonly target: Target;
-  /** What its name resolved to at the start. */
-  former?: string;
   servedAt: Nanos;
   reachedAt: Nanos;
   examination?: Promise<void> | undefined;
-  loss?: { readonly since: Nanos; readonly kind: Obstacle["kind"] } | undefined;
-  /** How long each earlier loss has lasted. */
-  readonly lengths: Nanos[];
+  loss?: { readonly since: Nanos; readonly kind: Obstacle } | undefined;
   /** The patterns of the unclear errors for which it was examined since its last loss. */
   readonly familiar: Set<string>;
 }
@@ -50,20 +45,11 @@ export class Reachability {
     this.#watches = new Map(
       [...targets].map(([node, target]) => [
         node,
-        { target, servedAt: -Infinity, reachedAt: -Infinity, lengths: [], familiar: new Set<string>() },
+        { target, servedAt: -Infinity, reachedAt: -Infinity, familiar: new Set<string>() },
       ]),
     );
     this.#runtime = runtime;
     this.#isSupervised = (commands.kill ?? commands.stop) !== undefined && commands.start === undefined;
-  }
-
-  /** Call it when every endpoint serves, and the run's clock has begun. */
-  begin(): void {
-    for (const watch of this.#watches.values())
-      lookup(watch.target.host).then(
-        ({ address }) => Object.assign(watch, { former: address }),
-        () => {},
-      );
   }
 
   noteEvent(event: Op): void {
@@ -94,7 +80,7 @@ export class Reachability {
     if (loss !== undefined || familiar.has(pattern) || familiar.size >= MOST_FAMILIAR) return;
     familiar.add(pattern);
     void obstacleAt(target, CONNECT_MS).then((obstacle) => {
-      if (obstacle !== undefined && obstacle.kind !== "dropped") this.noteFailure(node);
+      if (obstacle !== undefined && obstacle !== "dropped") this.noteFailure(node);
     });
   }
 
@@ -124,7 +110,7 @@ export class Reachability {
       watch.examination = undefined;
       if (obstacle === undefined) return this.#reached(node, began);
       if (watch.reachedAt > began) return;
-      this.#lost(node, obstacle, obstacle.kind === "unanswered" ? began : this.#now);
+      this.#lost(node, obstacle, obstacle === "unanswered" ? began : this.#now);
       void wait(this.#runtime, PAUSE).then(() => watch.loss && this.#examine(node));
     });
     await watch.examination;
@@ -134,7 +120,6 @@ export class Reachability {
     const watch = this.#watches.get(node) as Watch;
     watch.reachedAt = Math.max(watch.reachedAt, at);
     if (watch.loss === undefined) return;
-    watch.lengths.push(at - watch.loss.since);
     watch.loss = undefined;
     watch.familiar.clear();
     this.#runtime.traceAt(node, ENDPOINT_BACK, { since: at });
@@ -142,16 +127,13 @@ export class Reachability {
 
   #lost(node: NodeId, obstacle: Obstacle, at: Nanos): void {
     const watch = this.#watches.get(node) as Watch;
-    const { target, former, loss, lengths } = watch;
-    if (loss?.kind === obstacle.kind) return;
-    watch.loss = { since: loss?.since ?? at, kind: obstacle.kind };
-    const earlier = lengths.slice(-SHOWN).map((length) => seconds(length, 1));
-    const history =
-      earlier.length > 0 ? ` Earlier in this run, ${node} was away for ${earlier.join(", ")}.` : "";
+    const { target, loss } = watch;
+    if (loss?.kind === obstacle) return;
+    watch.loss = { since: loss?.since ?? at, kind: obstacle };
     const restart = this.#isSupervised
-      ? `There is no command start, so ${node} depends on its supervisor, which may back off longer after each kill, also across runs; give a command start, or raise patience.${history}`
+      ? `There is no command start, so ${node} depends on its supervisor, which may back off longer after each kill, also across runs; give a command start, or raise patience.`
       : `The process may also have ended, or may start slowly; read the log of ${node}.`;
-    const advice = [adviceOnLoss(target, obstacle, former), restart, FOR_KUBERNETES].join(" ");
+    const advice = [OTHER_CAUSES, restart, FOR_KUBERNETES].join(" ");
     const symptom = `${shown(target)} ${symptomOf(obstacle)}`;
     this.#runtime.traceAt(node, ENDPOINT_LOST, { since: watch.loss.since, symptom, advice });
   }

@@ -175,7 +175,6 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     throw error;
   }
   runtime.begin();
-  reachability.begin();
 
   return {
     cluster,

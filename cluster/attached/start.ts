@@ -67,7 +67,7 @@ export function startSteps({ runtime, redactor, setups, targets, ofGrpc, whyUnre
 async function firstUnreachable(targets: readonly Target[], reason: string): Promise<string | undefined> {
   const errors = targets.map(async (target) => {
     const obstacle = await obstacleAt(target, CONNECT_MS);
-    return obstacle && `${shown(target)} cannot be reached: ${reason}. ${adviceAtStart(target, obstacle)}`;
+    return obstacle && `${shown(target)} cannot be reached: ${reason}. ${adviceAtStart(obstacle)}`;
   });
   return (await Promise.all(errors)).find((error) => error !== undefined);
 }

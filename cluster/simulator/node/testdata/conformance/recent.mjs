@@ -8,7 +8,6 @@ import net from "node:net";
 import { createHistogram, eventLoopUtilization, timerify } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import util from "node:util";
-import { Worker } from "node:worker_threads";
 
 let attempts = 0;
 async function show(attempt) {
