@@ -110,33 +110,6 @@ export function directoryAdvice(hasOwnDirectory: boolean, log: readonly string[]
   return [`A node runs in its own directory. Add worksIn: "project" to its program for the project's.`];
 }
 
-/** How the backends report a command that they have given up on. */
-const GIVEN_UP = /did not end|no (?:result|end) after/;
-
-/** Remembers the nodes with a command of their `setup` that has never ended. */
-export class SetupCommands {
-  readonly #unended = new Map<NodeId, string>();
-  readonly #ended = new Set<string>();
-
-  async run(node: NodeId, command: readonly string[], exec: Promise<void>): Promise<void> {
-    const line = command.join(" ");
-    this.#unended.set(node, line);
-    await exec.catch((error: unknown) => {
-      if (!GIVEN_UP.test(String(error))) this.#ended.add(`${node} ${line}`);
-      throw error;
-    });
-    this.#unended.delete(node);
-  }
-
-  adviceOn(node: NodeId): string[] {
-    const line = this.#unended.get(node);
-    if (line === undefined || this.#ended.has(`${node} ${line}`)) return [];
-    return [
-      `Its setup waits for ${line} to end. If that program has to keep running, list it in the node's commands, together with the node's own command.`,
-    ];
-  }
-}
-
 /** The error for a node that never served. That is a wrong setup, not a finding. `log` is the end of the node's log. */
 export function bootFailure(
   system: string,

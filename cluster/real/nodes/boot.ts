@@ -9,14 +9,7 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { statsOf } from "../../files.ts";
 import { PROBE_PAUSE } from "../../services/admin/requests.ts";
-import {
-  bootFailure,
-  bootLimitOf,
-  inOrder,
-  openPortsInWords,
-  SetupCommands,
-  Setups,
-} from "../../services/boot.ts";
+import { bootFailure, bootLimitOf, inOrder, openPortsInWords, Setups } from "../../services/boot.ts";
 import { JOIN_PAUSE } from "../../services/layout.ts";
 import { Mistakes } from "../../services/mistakes.ts";
 import type { RealSystem } from "../../services/program.ts";
@@ -41,7 +34,6 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
   /** What each node has yet to do, and why it has not. */
   const waiting = new Map<NodeId, string>();
   const setups = new Setups();
-  const commands = new SetupCommands();
 
   async function until(node: NodeId, what: string, attempt: () => Promise<unknown>): Promise<void> {
     waiting.set(node, what);
@@ -87,7 +79,7 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
     for (const node of names)
       for (const command of nodes.launch(node).setup)
         await until(node, "fails its setup", () =>
-          commands.run(node, command, probes.exec(node, command, patienceOf(nodes.plan, SETUP_TIMEOUT))),
+          probes.exec(node, command, patienceOf(nodes.plan, SETUP_TIMEOUT)),
         );
     const first = names[0] as NodeId;
     const setup = definition.setup?.bind(definition);
@@ -104,7 +96,6 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
       const [[node, why] = [nodes.names[0] as NodeId, "is not ready"], ...others] = waiting;
       const steps = others.map(([other, reason]) => `${other} ${reason.split(": ", 1)[0]}`);
       const also = [
-        ...commands.adviceOn(node),
         ...(steps.length > 0 ? [`Also, ${steps.join(", ")}.`] : []),
         ...openPortsInWords(nodes.names, (each) => openPortsOf(pidsOf(nodes, each))),
       ];

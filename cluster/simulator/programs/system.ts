@@ -11,7 +11,7 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { optionsOf, type ServiceContext } from "../../../core/system.ts";
 import { fileEventOf } from "../../../protocols/raft/file-events.ts";
-import { SetupCommands, Stuck } from "../../services/boot.ts";
+import { Stuck } from "../../services/boot.ts";
 import { isNodeCommand } from "../../services/command.ts";
 import type { Launch } from "../../services/launch.ts";
 import { thrownAtOnce } from "../../services/mistakes.ts";
@@ -66,7 +66,6 @@ export async function guestSystem(
   let linux: LinuxNodes;
   let managed: SimulatedNodes | undefined;
   const names = nodesOf(plan);
-  const setups = new SetupCommands();
   const addressOf = (node: string): string => addressAt(names.indexOf(node));
   const startChild: StartChild = (settings, handlers) =>
     isNodeCommand(settings.command)
@@ -136,7 +135,7 @@ export async function guestSystem(
           remarks: guests.guests.hooks.remarks,
           omissions: guests.guests.hooks.omissions,
           bootLog: (node) => guests.logs.latest(node)?.tail,
-          bootNotes: (node) => [...guests.bootNotes(node), ...setups.adviceOn(node)],
+          bootNotes: (node) => guests.bootNotes(node),
           loggedAt: () => guests.logs.loggedAt,
           openPorts: (node) => (launches.has(node) ? guests.openPorts(node) : undefined),
           checkedLogs: () => guests.logs.checked(),
@@ -166,7 +165,6 @@ export async function guestSystem(
           () => guests,
           () => linux,
           (node) => managed?.isRemoved(node) === true,
-          setups,
         ),
     }[kind]();
     services.push({ ...withLimits(system, plan, service), definition: { ...definition, ...simulated } });
@@ -208,7 +206,6 @@ function programOf(
   guests: () => GuestNodes,
   linux: () => LinuxNodes,
   isRemoved: (node: string) => boolean,
-  setups: SetupCommands,
 ): Partial<SimulatedSystem> {
   const portAt = (node: string): number => guests().launch(node).ports?.[0] ?? 0;
   const isOpen = (node: string): boolean =>
@@ -241,11 +238,9 @@ function programOf(
         for (const command of guests()
           .launch(node)
           .setup.filter((each) => !done.has(each))) {
-          await setups
-            .run(node, command, exec(node, command, patienceOf(context.plan, SETUP_TIMEOUT)))
-            .catch((error: unknown) => {
-              throw new Stuck([node], "fails its setup", error);
-            });
+          await exec(node, command, patienceOf(context.plan, SETUP_TIMEOUT)).catch((error: unknown) => {
+            throw new Stuck([node], "fails its setup", error);
+          });
           done.add(command);
         }
       await own(context, () => definition.setup?.(context));
