@@ -1,4 +1,4 @@
-/** What the proto files say, at run time: for reflection, and for JSON. */
+/** What the proto files say, at run time: for JSON. */
 import {
   createFileRegistry,
   type DescFile,

@@ -11,10 +11,6 @@ import {
 } from "../../etcd/protocol/generated/election.ts";
 import { HealthClient } from "../../etcd/protocol/generated/health.ts";
 import { LockClient } from "../../etcd/protocol/generated/lock.ts";
-import {
-  ServerReflectionClient,
-  type ServerReflectionResponse,
-} from "../../etcd/protocol/generated/reflection.ts";
 import * as pb from "../../etcd/protocol/generated/rpc.ts";
 import { call, EdgeTestbed, message, PATIENT } from "./testing/testbed.ts";
 
@@ -347,20 +343,9 @@ describe("Maintenance and Cluster", () => {
 });
 
 describe("what comes with gRPC", () => {
-  it("is healthy, and describes its services", async () => {
+  it("is healthy", async () => {
     const health = bed.client(HealthClient, "m1");
     expect(await call(health, health.check, { service: "" })).toEqual({ status: 1 });
-    const stream = bed.client(ServerReflectionClient, "m1").serverReflectionInfo();
-    const heard = new Heard<ServerReflectionResponse>(stream);
-    stream.write({ host: "", messageRequest: { $case: "listServices", listServices: "" } });
-    stream.write({
-      host: "",
-      messageRequest: { $case: "fileContainingSymbol", fileContainingSymbol: "etcdserverpb.KV.Range" },
-    });
-    const [services, files] = await heard.until(2);
-    expect(JSON.stringify(services)).toContain("etcdserverpb.Maintenance");
-    expect(files?.messageResponse?.$case).toBe("fileDescriptorResponse");
-    stream.end();
   });
 
   it("says that a method does not exist, and outlives bytes that are no message", async () => {

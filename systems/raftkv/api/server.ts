@@ -20,7 +20,6 @@ import { requireLeader } from "./leader-required.ts";
 import { type LocalMember, MemberClient } from "./member.ts";
 import { EdgeMetrics } from "./metrics.ts";
 import { monitoring } from "./monitoring.ts";
-import { reflectionMethods } from "./reflection.ts";
 import { type Bound, bind } from "./rpc.ts";
 import { MAX_REQUEST_BYTES, storeServices } from "./services.ts";
 
@@ -107,9 +106,8 @@ export async function serveEtcd(local: LocalMember, options: EdgeOptions): Promi
   };
   try {
     const json = gateway(methods, { maxRequestBytes, metrics });
-    const served = [...methods, ...reflectionMethods(methods)];
-    await open(options, served, json);
-    if (options.plain !== undefined) await open(options.plain, served, json);
+    await open(options, methods, json);
+    if (options.plain !== undefined) await open(options.plain, methods, json);
     if (options.monitors !== undefined) await open(options.monitors, [], notFound);
   } catch (error) {
     await close();

@@ -1,4 +1,4 @@
-/** Turns a compiled set of proto files, read from standard input, into a module: for reflection and JSON. */
+/** Turns a compiled set of proto files, read from standard input, into a module: for JSON, and for decoding calls. */
 import { readFileSync, writeFileSync } from "node:fs";
 
 const set = readFileSync(0).toString("base64");
