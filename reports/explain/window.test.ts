@@ -8,8 +8,7 @@ import { type Anomaly, Budget, type Checker } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { event } from "../testdata/trace.ts";
-import { lifeOf } from "./life.ts";
-import { type Story, storyOf } from "./story.ts";
+import { storyOf } from "./story.ts";
 
 type Script = readonly (readonly string[])[];
 const set = setChecker({ linearizable: true });
@@ -174,10 +173,6 @@ describe("a lost element", () => {
     ];
     const run = runOf(set, script, { trace, files });
     expect(stepsOf(run)[1]).toMatch(/at 4.000 s: power loss on n1; db.json lost a page.* db.js:7/);
-    const life = lifeOf(storyOf(run) as Story).rows.map(({ text }) => text);
-    expect(life.join("; ")).toMatch(
-      /^write db.new; rename db.new → db.json; .*add 2.*db.json lost a page.*read → \[1\]$/,
-    );
   });
 
   it("tells a lost name from lost contents", () => {

@@ -58,7 +58,7 @@ it("names a part that cannot be made, and keeps the others", async () => {
     { ...run, messages },
     { repeat: "", onOmission: (what) => omitted.push(what) },
   );
-  expect(omitted).toEqual(["the messages", "the life"].map((part) => expect.stringContaining(part)));
+  expect(omitted).toEqual([expect.stringContaining("the messages")]);
   for (const part of ["Could not make the messages", "Stale read", 'id="lanes"'])
     expect(page).toContain(part);
 });

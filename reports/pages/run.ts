@@ -30,7 +30,6 @@ import { coveragePanel } from "./coverage-panel.ts";
 import { faultsPanel } from "./faults.ts";
 import { operationsPanel } from "./figures.ts";
 import { firstScreen } from "./first-screen.ts";
-import { lifePanel } from "./life.ts";
 import { linearizationPanel } from "./linearization.ts";
 import { lostWritesSection } from "./lost-writes.ts";
 import { barOf, fixCard, type Origin, relatedLinks } from "./origin.ts";
@@ -168,7 +167,6 @@ async function detailsOf(
       story?.form === "table" ? undefined : await part("the cause", () => causePanel(run, scene)),
       story && part("the story", () => storyPanel(story, explainer?.anomalies, isOwn)),
       story && linearization,
-      story && part("the life of its subject", () => lifePanel(story)),
       checkersPanel(run, story && source?.notes, omit),
       story ? undefined : linearization,
       isOwn ? part("the table of faults", () => faultsPanel(run, scene, colourOf)) : undefined,

@@ -6,7 +6,6 @@ import type { Nanos } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { callsOf, ownerOf } from "../account/calls.ts";
 import { isMessageOf } from "../explain/explainer.ts";
-import { fileRow } from "../explain/plain-rows.ts";
 import { at, lasting, micros, where } from "../html/format.ts";
 import { shortened, visible } from "../html/html.ts";
 import type { ViewerInput } from "./data.ts";
@@ -60,14 +59,17 @@ export function trafficOf(input: ViewerInput, stretches: readonly Stretch[], rel
     };
   });
   const files = nearest(run.files ?? [], most, stretches, ({ time }) => time);
-  const written = files.map((file): Row => {
-    const { time, node, site } = file;
-    const { text } = fileRow(file);
+  const written = files.map(({ time, node, call, path, from, site }): Row => {
+    const text = `${call} ${from === undefined ? "" : `${from} → `}${path}`;
     const rank = relevance.isRelated({ from: node, to: node, what: text, sent: time, arrived: time }) ? 2 : 1;
     return { kind: "file", time: micros(time), text, rank, from: node, sites: sitesOf(site) };
   });
   // The viewer keeps the order of the rows within one microsecond.
-  const times = [...messages.map((each) => each.sent), ...files.map((each) => fileRow(each).order as Nanos)];
+  const times = [
+    ...messages.map((each) => each.sent),
+    // A synchronous call takes no time, so it shares its instant with the reply that follows it.
+    ...files.map(({ time, isAfterMessage }) => (isAfterMessage ? time : time - 0.5)),
+  ];
   const rows = [...sent, ...written].map((row, i) => ({ row, time: times[i] as Nanos }));
   return {
     rows: rows.sort((a, b) => a.time - b.time).map(({ row }) => row),

@@ -122,7 +122,7 @@ ${omitted.length === 0 ? undefined : html`<p class="muted">This file leaves out 
 
 /** The tabs that have several panels, each with the ids of those. Any other panel has a tab of its own. */
 const SHARED_TABS = [
-  { id: "finding", title: "Details", of: ["cause", "story", "life"] },
+  { id: "finding", title: "Details", of: ["cause", "story"] },
   { id: "checks", title: "Checks", of: ["checkers", "scope"] },
   { id: "run", title: "Run", of: ["faults", "operations", "exercise", "plan"] },
 ];
