@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { History } from "../../../core/history/history.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import { NEMESIS } from "../../../core/history/op.ts";
@@ -16,11 +16,6 @@ const sent = (seconds, from, to, body) => ({
   sent: seconds * 1e9,
   arrived: seconds * 1e9 + 1,
 });
-const nineTimes = (make) => Array.from({ length: 9 }, (_, i) => make(2 + i)).flat();
-const exchange = (at, type, request, reply) => [
-  sent(at, "n1", "n2", { type, ...request }),
-  ...(reply ? [sent(at + 0.1, "n2", "n1", { type: `${type}Reply`, ...reply })] : []),
-];
 
 function outage({ trace = [], messages = [], start = 1 }, key = "x") {
   const history = parseHistory(
@@ -37,88 +32,17 @@ function outage({ trace = [], messages = [], start = 1 }, key = "x") {
   };
 }
 
-describe("an outage", () => {
-  const told = (parts): string =>
-    storyOf(outage(parts))
-      .steps.map(({ text }) => text)
-      .join(" ");
-
-  const candidacies = nineTimes((term) => event(term, "n1", "become-candidate", { term }));
-  const firstTerm = [true, false].map((leads, i) => event(i / 2, "n2", "role", { leads, term: 1 }));
-
-  it.each([
-    ["never says who leads", []],
-    ["names its leaders without a term", [event(0, "n2", "logged", { event: "become-leader" })]],
-    ["is only probed", [event(0, "n2", "seen-leading", { term: 1 })]],
-  ])("claims no election without a winner if the store %s", (_, trace) => {
-    expect(told({ trace: [...trace, ...candidacies] })).not.toContain("no winner");
-  });
-
-  it.each([
-    ["9 elections have no winner: only n1 stands", { trace: [...firstTerm, ...candidacies] }],
-    [
-      "A leader is elected 9 times",
-      { trace: nineTimes((term) => event(term, "n1", "role", { leads: true, term })) },
-    ],
-    [
-      "n1 sends the snapshot of index 7 again and again: 9 times",
-      { trace: nineTimes((at) => event(at, "n1", "snapshot-sent", { index: 7 })) },
-    ],
-    [
-      "n1 sends n2 Snapshot (index=7) 9 times, and n2 replies (matchIndex=0)",
-      {
-        messages: nineTimes((at) => exchange(at, "Snapshot", { index: 7 }, { success: true, matchIndex: 0 })),
-      },
-    ],
-    [
-      "n1 sends n2 Vote (lastLogIndex=5) 9 times, and n2 refuses (granted=false)",
-      {
-        messages: nineTimes((term) =>
-          exchange(term, "Vote", { term, lastLogIndex: 5 }, { term, granted: false }),
-        ),
-      },
-    ],
-    [
-      "Append 8 times, and n2 neither accepts nor refuses",
-      { messages: nineTimes((at) => exchange(at, "Append", {}, at === 2 && { success: true })) },
-    ],
-    ["no node hears from another", { messages: [sent(1, "n1", "n2", {}), sent(11, "clients", "n2", {})] }],
-  ])("says: %s", (text, parts) => {
-    expect(told(parts)).toContain(text);
-  });
-
-  it("says when a silence ends", () => {
-    const messages = [sent(2, "n1", "n2", {}), sent(11, "clients", "n2", {}), sent(13, "n1", "n2", {})];
-    expect(told({ messages })).toMatch(/From 2[.0]* s to 12[.0]* s, no node hears/);
-  });
-
-  const pending = (at) => nineTimes(() => exchange(at, "Append", {}));
-  const answered = exchange(0.5, "Append", {}, { success: true });
-  it.each([
-    ["a short pause", 11.9, [sent(11.5, "n1", "n2", {}), sent(11.99, "clients", "n2", {})]],
-    ["a slow message", 1, [{ ...sent(1, "n1", "n2", {}), arrived: 10e9 }, sent(11, "clients", "n2", {})]],
-    ["requests that have only just arrived", 11.9, [...answered, ...pending(11.99)]],
-    [
-      "requests that get their replies after the outage",
-      1,
-      [
-        ...answered,
-        ...pending(9),
-        ...nineTimes(() => sent(13, "n2", "n1", { type: "AppendReply", success: true })),
-      ],
-    ],
-  ])("claims no silence for %s", (_, start, messages) => {
-    expect(told({ start, messages })).toBe(told({ start }));
-  });
-
-  it("says nothing of heartbeats, or of snapshots that advance", () => {
-    const messages = nineTimes((index) => [
-      ...exchange(index, "Append", { term: 1 }, { success: true }),
-      ...exchange(index, "Ping", {}),
-      ...exchange(index, "Snapshot", { index }, { success: true }),
-    ]);
-    expect(told({ messages })).toBe(told({}));
-  });
+it("explains an outage by the livelock that the run has found, from its first repetition", () => {
+  const run = outage({ trace: [event(4, "n2", "snapshot-restored")] });
+  const livelocks = [
+    { node: "n2", kind: "event", what: "snapshot-restored", count: 9, from: 1e9, until: 12e9 },
+  ];
+  expect(storyOf({ ...run, result: { ...run.result, livelocks } }).steps).toContainEqual(
+    expect.objectContaining({
+      text: "n2 installed snapshots 9 times in 11 s, and never caught up.",
+      time: 4e9,
+    }),
+  );
 });
 
 it("draws the logs at a breach, with the entry at fault", () => {
