@@ -9,8 +9,7 @@ import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { isObject } from "../../core/history/json.ts";
 import { type Evidence, inTime, type Named } from "./evidence.ts";
-import { evidenceOfLease, evidenceOfLock } from "./leases.ts";
-import { evidenceOfReplies, evidenceOfWatch } from "./revisions.ts";
+import { evidenceOfWatch } from "./revisions.ts";
 import { contradictory, type Step } from "./verifier.ts";
 
 export interface Certificate extends Evidence {
@@ -30,9 +29,6 @@ const evidenceFor: {
   linearizable: evidenceBy(registerSteps),
   "list-append": evidenceBy(appendSteps),
   set: evidenceBy(setSteps),
-  "mutual-exclusion": evidenceOfLock,
-  lease: evidenceOfLease,
-  etcd: evidenceOfReplies,
   watch: evidenceOfWatch,
 };
 

@@ -14,13 +14,6 @@ function certified(checker: string, text: string): Certificate | undefined {
   return certify(history, { checker }, { name: "", guarantee: "", explanation: "", witness });
 }
 
-const acquired = (fence: number) =>
-  JSON.stringify({ lease: `${fence}`, ownership: `lock/${fence}`, fence, ttl: 2, renewed: 0 });
-const counted = (before: number) => `{"before":${before},"written":true,"revision":${before + 9}}`;
-const range = (revision: number, modRevision: number) =>
-  `{"revision":${revision},"entries":[{"key":"x","modRevision":${modRevision}}],"count":1}`;
-const guarded = (modRevision: number) =>
-  `{"compare":[{"key":"x","target":"mod","operator":"=","operand":${modRevision}}],"success":[{"kind":"put","key":"x","value":1}]}`;
 const WATCH = JSON.stringify({
   watches: [{ key: "x", end: "", start: 2, previous: false, progress: false, fragment: false, filters: [] }],
   lifetime: 1,
@@ -47,53 +40,6 @@ describe.each<{
   /** What the last operation would have had to find. */
   readonly right: readonly Step[];
 }>([
-  {
-    checker: "mutual-exclusion",
-    violation: "a lock given away before the lease of its holder ran out",
-    guilty: `0ms 0 invoke acquire {"ttl":2}\n1ms 0 ok acquire ${acquired(5)}
-      1s 1 invoke acquire {"ttl":2}\n1999ms 1 ok acquire ${acquired(6)}\n2s 2 invoke read\n2s 2 ok read 0`,
-    innocent: `0ms 0 invoke acquire {"ttl":2}\n1ms 0 ok acquire ${acquired(5)}
-      1s 1 invoke acquire {"ttl":2}\n2000ms 1 ok acquire ${acquired(6)}\n2s 2 invoke read\n2s 2 ok read 0`,
-    right: [["read", "the lock", "taken with token 5"]],
-  },
-  {
-    checker: "mutual-exclusion",
-    violation: "two who counted on from the same number",
-    guilty: `0 invoke increment {"think":0}\n1 invoke increment {"think":0}
-      0 ok increment ${counted(3)}\n1 ok increment ${counted(3)}`,
-    innocent: `0 invoke increment {"think":0}\n1 invoke increment {"think":0}
-      0 ok increment ${counted(4)}\n1 ok increment ${counted(3)}`,
-    right: [["read", "what follows 3", 4]],
-  },
-  {
-    checker: "lease",
-    violation: "a key that went before its lease",
-    guilty: `0ms 0 invoke grant {"ttl":2}\n1ms 0 ok grant {"lease":"7","ttl":2}
-      2ms 0 invoke put {"lease":"7","key":"x"}\n3ms 0 ok put {"revision":2,"term":1}
-      1s 1 invoke read {"settled":false}\n1999ms 1 ok read {"revision":3,"term":1,"leases":{}}`,
-    innocent: `0ms 0 invoke grant {"ttl":2}\n1ms 0 ok grant {"lease":"7","ttl":2}
-      2ms 0 invoke put {"lease":"7","key":"x"}\n3ms 0 ok put {"revision":2,"term":1}
-      1s 1 invoke read {"settled":false}\n2000ms 1 ok read {"revision":3,"term":1,"leases":{}}`,
-    right: [["read", "the lease", "alive"]],
-  },
-  {
-    checker: "etcd",
-    violation: "a read that misses a change of its own revision",
-    guilty: `0 invoke put {"key":"x","value":1}\n0 ok put {"revision":5}
-      1 invoke range {"key":"x"}\n1 ok range ${range(5, 4)}`,
-    innocent: `0 invoke put {"key":"x","value":1}\n0 ok put {"revision":5}
-      1 invoke range {"key":"x"}\n1 ok range ${range(4, 4)}`,
-    right: [["read", "the last change of x", 5]],
-  },
-  {
-    checker: "etcd",
-    violation: "two transactions that both found the same change to be the last",
-    guilty: `0 invoke txn ${guarded(4)}\n0 ok txn {"revision":5,"succeeded":true,"results":[{"kind":"put"}]}
-      1 invoke txn ${guarded(4)}\n1 ok txn {"revision":6,"succeeded":true,"results":[{"kind":"put"}]}`,
-    innocent: `0 invoke txn ${guarded(4)}\n0 ok txn {"revision":5,"succeeded":true,"results":[{"kind":"put"}]}
-      1 invoke txn ${guarded(5)}\n1 ok txn {"revision":6,"succeeded":true,"results":[{"kind":"put"}]}`,
-    right: [["read", "the last change of x", 5]],
-  },
   {
     checker: "watch",
     violation: "a change that a watch went past",
@@ -125,14 +71,9 @@ describe.each<{
   });
 });
 
-it.each([
-  ["kv", ["etcd", "watch"]],
-  ["watch", ["watch"]],
-  ["lease", ["lease"]],
-  ["lock", ["mutual-exclusion"]],
-])(
+it.each(["kv", "watch"])(
   "never convicts a correct cluster of the workload %s, whichever operations are taken",
-  async (workload, checkers) => {
+  async (workload) => {
     const plan = parsePlan({ workload, duration: 4, faults: ["kill"] });
     const { history } = await run(assemble(plan), { record: () => {}, messages: false });
     const random = seededRandom(1);
@@ -143,7 +84,7 @@ it.each([
         .filter(() => random.chance(0.15))
         .flatMap(({ invokeIndex, completeIndex }) => [invokeIndex, completeIndex]);
       const anomaly = { name: "", guarantee: "", explanation: "", witness };
-      for (const checker of checkers) expect(certify(history, { checker }, anomaly)).toBeUndefined();
+      expect(certify(history, { checker: "watch" }, anomaly)).toBeUndefined();
     }
   },
 );

@@ -11,12 +11,6 @@ export interface Evidence {
 
 export interface Named extends Certified {
   readonly name: string;
-  /** Why it cannot come next if its steps do not fit, where these are too abstract to tell. */
-  readonly objection?: string;
-}
-
-export function withObjection(operation: Named, objection: string): Named {
-  return { ...operation, objection };
 }
 
 /** What was asked for, in characters; beyond that, the function has to do. */

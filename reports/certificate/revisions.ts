@@ -1,8 +1,3 @@
-/**
- * What a store that numbers its changes said, by its own revisions. They leave one order only, so what does not fit
- * shows on a single key or change already, and each makes evidence of its own.
- */
-import { type EtcdRecord, type EtcdSignature, hasChanged, stepsOf } from "../../checkers/etcd/signature.ts";
 import {
   matches,
   type ObservedEvent,
@@ -11,58 +6,8 @@ import {
   type WatchRequest,
   type WatchSignature,
 } from "../../checkers/watch/signature.ts";
-import type { Operation, OperationOf } from "../../core/history/history.ts";
-import { atRevision, type Evidence, type Named, nameOf, withObjection } from "./evidence.ts";
-import type { Step } from "./verifier.ts";
-
-type Reply = OperationOf<EtcdSignature, "range" | "put" | "delete" | "txn"> & { readonly type: "ok" };
-
-/** Each key as a register of the revision of its last change. Who shows one vouches for that change as well. */
-export function evidenceOfReplies(_: unknown, witness: readonly EtcdRecord[]): readonly Evidence[] {
-  const replies = witness.filter(isReply).map(replyOf);
-  const objects = new Set(replies.flatMap(({ steps }) => steps.map(([, object]) => object)));
-  return [...objects].map((object) => {
-    const about = replies.map((one) => ({ ...one, steps: one.steps.filter((step) => step[1] === object) }));
-    const steps = about.flatMap((one) => one.steps);
-    const made = new Set(steps.flatMap(([act, , revision]) => (act === "write" ? [revision] : [])));
-    const shown = new Set(steps.map(([, , revision]) => revision));
-    const changes = [...shown]
-      .filter((revision) => typeof revision === "number" && !made.has(revision))
-      .map((revision) =>
-        atRevision(`the change at revision ${revision}`, Number(revision), [["write", object, revision]]),
-      );
-    return { order: "revision", operations: [...changes, ...about] };
-  });
-}
-
-function isReply(record: EtcdRecord): record is Reply {
-  return record.type === "ok" && ["range", "put", "delete", "txn"].includes(record.f);
-}
-
-function lastChangeOf(key: string): string {
-  return `the last change of ${key}`;
-}
-
-/** Without the keys that it found missing: somebody else may have deleted them. */
-function replyOf(record: Reply): Named {
-  const steps: Step[] = [];
-  const parts = [...stepsOf(record)];
-  const { revision } = record.output;
-  if (record.f === "txn" && record.output.succeeded)
-    for (const { key, end, target, operator, operand } of record.input.compare ?? [])
-      if (target === "mod" && operator === "=" && operand !== 0 && end === undefined)
-        steps.push(["read", lastChangeOf(key), operand]);
-  for (const [part, result] of parts) {
-    if (part.kind === "put") steps.push(["write", lastChangeOf(part.key), revision]);
-    else if (part.kind === "delete" && part.end === undefined && hasChanged(result))
-      steps.push(["write", lastChangeOf(part.key), null]);
-    else if (part.kind === "range" && result.kind === "range" && !part.revision)
-      for (const { key, modRevision } of result.entries) steps.push(["read", lastChangeOf(key), modRevision]);
-  }
-  // What changes nothing sees the revision whole; what makes one is a part of it.
-  const isPart = parts.some(([, result]) => hasChanged(result));
-  return atRevision(nameOf(record as Operation), isPart ? revision : revision + 0.5, steps);
-}
+import type { Operation } from "../../core/history/history.ts";
+import { atRevision, type Evidence, nameOf } from "./evidence.ts";
 
 export type WatchRecord = Operation<WatchSignature>;
 
@@ -112,19 +57,11 @@ function evidenceOfStream(
     const asked = revision >= first && matches(range, key) && !filters.includes(`no-${type}`);
     const words = inWords(change);
     const heard = told.get(words) ?? [];
-    const objection = asked
-      ? heard.length === 0
-        ? "it never received that change, which its request includes."
-        : `it received that change ${heard.length} times.`
-      : "it received that change, which its request excludes.";
     return {
       order: "revision",
       operations: [
         atRevision(words, revision, [["append", asked ? share : "unrequested events", words]]),
-        withObjection(
-          atRevision(`${name}, up to revision ${end}`, end + 0.5, [["list", share, heard]]),
-          objection,
-        ),
+        atRevision(`${name}, up to revision ${end}`, end + 0.5, [["list", share, heard]]),
       ],
     };
   });

@@ -15,13 +15,13 @@ export interface Certified {
   /** What it did in one instant. A register that was never written holds null. */
   readonly steps: readonly Step[];
 }
-export type State = { readonly [object: string]: readonly unknown[] };
+type State = { readonly [object: string]: readonly unknown[] };
 
 const text = (value: unknown) => JSON.stringify(value);
 const unordered = (values: unknown) => text((values as readonly unknown[]).map(text).sort());
 
 /** The state after a step; undefined if what it returned does not fit. */
-export function after(state: State, [act, object, value]: Step): State | undefined {
+function after(state: State, [act, object, value]: Step): State | undefined {
   const now = state[object] ?? [];
   switch (act) {
     case "write":

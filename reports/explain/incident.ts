@@ -120,19 +120,15 @@ export function factsOf({ anomaly, verdict }: Pick<Incident, "anomaly" | "verdic
 const FEW = 16;
 
 /**
- * The operations that a report lists. The proof is the witness, those `related` to it, those of its window, and what a
- * certificate needs, such as the grant of a lease. The rest are all others, if they are few: in a shrunk run, each has its part.
+ * The operations that a report lists. The proof is the witness, those `related` to it, and those of its window. The
+ * rest are all others, if they are few: in a shrunk run, each has its part.
  */
 export function listedOperations(
-  { run, witness, certificate, window }: Incident<Recording>,
+  { run, witness, window }: Incident<Recording>,
   related: readonly Operation[] = [],
 ): { readonly proof: readonly Operation[]; readonly rest: readonly Operation[] } {
   const { client } = run.history;
-  // Others are in the order of revisions, and not of events.
-  const timed = certificate?.order === "time" ? certificate.operations : [];
-  const invoked = new Set(timed.map((operation) => operation.invoked));
-  const needed = client.filter(({ invokeIndex }) => invoked.has(invokeIndex));
-  const proof = [...new Set([...related, ...witness, ...needed, ...around(window, FEW)])].sort(
+  const proof = [...new Set([...related, ...witness, ...around(window, FEW)])].sort(
     (a, b) => a.invokeIndex - b.invokeIndex,
   );
   return { proof, rest: client.length > FEW ? [] : client.filter((operation) => !proof.includes(operation)) };

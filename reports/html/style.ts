@@ -110,11 +110,6 @@ figcaption b{color:var(--ink)}
 details>summary{cursor:pointer}
 details[open]>summary{margin-bottom:.4rem}
 figure>svg{max-width:100%}
-.orders{display:block;max-width:100%;height:auto;font:13px system-ui,sans-serif}
-.orders .name{fill:var(--ink);text-anchor:end}.orders .done{fill:var(--ok);opacity:.45}.orders .stuck{fill:none;stroke:var(--invalid);stroke-dasharray:4 3}
-.orders .instant circle{fill:var(--ink)}.orders .instant text{fill:var(--panel);text-anchor:middle;font-weight:700}
-.tabs{display:flex;flex-wrap:wrap;gap:.4rem;margin:.5rem 0}
-.tabs button[aria-selected=true]{border-color:var(--focus);box-shadow:inset 0 -2px var(--focus)}
 button.strong{border-color:var(--invalid);color:var(--invalid);font-weight:600}
 .controls{display:flex;flex-wrap:wrap;gap:.4rem .8rem;align-items:center;margin:.5rem 0;font-size:.88rem}
 .controls label{display:inline-flex;gap:.35rem;align-items:center;color:var(--muted)}

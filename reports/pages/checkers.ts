@@ -6,7 +6,6 @@ import { excusesClause } from "../../core/result/excused.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { sumOf } from "../../core/statistics.ts";
 import { certify } from "../certificate/certificate.ts";
-import { counterexample } from "../certificate/counterexample.ts";
 import { witnessOf } from "../explain/incident.ts";
 import { amount, operationName } from "../html/format.ts";
 import { type Content, type Html, html, shortened } from "../html/html.ts";
@@ -83,13 +82,12 @@ function witnessLinks(run: FinishedRun, anomaly: Anomaly): Content {
 /** The proofs, both readable and machine-checkable. */
 function proofs({ history }: FinishedRun, verdict: Verdict, anomaly: Anomaly): Content {
   const certificate = certify(history, verdict, anomaly);
-  const id = `${verdict.checker}${verdict.anomalies.indexOf(anomaly)}`;
   const parts = {
     Cycle: cycleFigure(history, verdict, anomaly),
     "Longest linearizable prefix": anomaly.prefix && prefixFigure(anomaly.prefix, history),
     Certificate:
       certificate &&
-      html`${counterexample(certificate, id)}<p class="muted">A second program, independent of this checker, has tried every order.</p><pre>${JSON.stringify(certificate)}</pre>`,
+      html`<p>A second program, independent of this checker, has tried every order of these operations, and none explains their results: ${certificate.operations.map(({ name }) => name).join("; ")}.</p><pre>${JSON.stringify(certificate)}</pre>`,
   };
   return Object.entries(parts).map(
     ([title, part]) => part && html`<details><summary>${title}</summary>${part}</details>`,

@@ -4,7 +4,6 @@ import { familyOf } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { IDLE } from "../../core/history/op.ts";
 import { CRASH } from "../../core/result.ts";
-import { counterexample } from "../certificate/counterexample.ts";
 import { describeContrasts } from "../explain/contrasts.ts";
 import { afterLoss, lossBefore } from "../explain/crash.ts";
 import type { Explainer, Table } from "../explain/explainer.ts";
@@ -26,7 +25,7 @@ const MOST_ENTRIES = 20;
 
 /** Of a history that others recorded, it is not known what their faults did, or that there were none. */
 export function storyPanel(story: Story, glossary: Explainer["anomalies"], areFaultsKnown: boolean): Panel {
-  const { run, anomaly, verdict, witness, rest, certificate, own } = story;
+  const { run, anomaly, verdict, witness, rest, own } = story;
   const { history } = run;
   const crash = run.result?.nodeEnds.find(({ kind }) => kind === "crash");
   const loss = crash && lossBefore(crash, story.scene);
@@ -58,7 +57,6 @@ export function storyPanel(story: Story, glossary: Explainer["anomalies"], areFa
     ],
     [witness.length === 0 ? "Operations" : "Other operations", operationTable(story, rest)],
     ...(own.tables ?? []).map((each) => [each.title, explainedTable(each)] as const),
-    ["Why no order fits", certificate && counterexample(certificate, "story")],
   ];
   return panel(
     "story",
