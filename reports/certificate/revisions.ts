@@ -1,3 +1,4 @@
+/** What a watch received, by the revisions of its store. They leave one order only, so each change makes evidence of its own. */
 import {
   matches,
   type ObservedEvent,
