@@ -11,7 +11,6 @@ import { amount, operationName } from "../html/format.ts";
 import { type Content, type Html, html, shortened } from "../html/html.ts";
 import { type Panel, panel, table } from "../html/section.ts";
 import { cycleFigure } from "../picture/cycle.ts";
-import { prefixFigure } from "../picture/prefix.ts";
 import { violationCounts } from "../violation-counts.ts";
 import { jump } from "./story.ts";
 
@@ -84,7 +83,6 @@ function proofs({ history }: FinishedRun, verdict: Verdict, anomaly: Anomaly): C
   const certificate = certify(history, verdict, anomaly);
   const parts = {
     Cycle: cycleFigure(history, verdict, anomaly),
-    "Longest linearizable prefix": anomaly.prefix && prefixFigure(anomaly.prefix, history),
     Certificate:
       certificate &&
       html`<p>A second program, independent of this checker, has tried every order of these operations, and none explains their results: ${certificate.operations.map(({ name }) => name).join("; ")}.</p><pre>${JSON.stringify(certificate)}</pre>`,

@@ -149,7 +149,7 @@ async function detailsOf(
   const faults = colours.map(({ fault }) => fault);
   const colourOf = (fault: string): string => `var(--fault${faults.indexOf(fault)})`;
   const orders = part("the linearization", () => ordersOf(run, story, options.checkers ?? [])) ?? [];
-  const linearization = part("the linearization", () => linearizationPanel(orders, run.history));
+  const linearization = part("the linearization", () => linearizationPanel(orders));
   return {
     title: story?.title,
     colours,

@@ -69,15 +69,10 @@ export class Clients {
   readonly #lanes = new Map<string, Lane>();
   readonly #events: readonly number[];
 
-  constructor(operations: readonly Operation[], { hasNodes = true } = {}) {
+  constructor(operations: readonly Operation[]) {
     this.#events = operations.flatMap((op) => [op.invokeIndex, op.completeIndex]).sort((a, b) => a - b);
     for (const { process, node } of operations) {
-      const lane: Lane = {
-        kind: "client",
-        name: `client ${process}`,
-        short: `p${process}`,
-        ...(hasNodes && { node }),
-      };
+      const lane: Lane = { kind: "client", name: `client ${process}`, short: `p${process}`, node };
       this.#lanes.set(`${process} ${node}`, lane);
     }
   }
@@ -108,10 +103,4 @@ export class Clients {
     const until = op.type === "info" ? Number.POSITIVE_INFINITY : op.completeTime;
     return [{ shape: "open", lane, from, until, parts: [], steps: [] }];
   }
-}
-
-/** The operations with these invocations, by index. */
-export function operationsAt(all: readonly Operation[], events: readonly number[]): Map<number, Operation> {
-  const wanted = new Set(events);
-  return new Map(all.filter((op) => wanted.has(op.invokeIndex)).map((op) => [op.invokeIndex, op]));
 }

@@ -129,7 +129,7 @@ export function viewerData(input: ViewerInput, part: Attempt): ViewerData {
       until: micros(recovery > load ? recovery : end),
     },
     culprit: (story?.window.culprit ?? story?.witness.at(-1))?.invokeIndex,
-    orders: (input.orders ?? []).map(({ prefix: _, ...order }) => order),
+    orders: input.orders ?? [],
     nodeKeys: part("the keys of the nodes", () => nodeKeys(run.trace)) ?? [],
     omittedMessages: traffic?.omitted ?? 0,
     messageGaps: traffic?.gaps ?? [],

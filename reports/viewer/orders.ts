@@ -15,7 +15,6 @@ export interface Order {
   /** What its entries are, in a sentence. */
   readonly summary: string;
   readonly entries: readonly OrderEntry[];
-  readonly prefix?: Prefix | undefined;
 }
 
 interface OrderEntry {
@@ -82,7 +81,6 @@ function orderOf(linearization: Linearization, history: History): Order {
       ...last.map((each, i) => entry(each, placeOf(i), each.state)),
       ...(prefix?.next ?? []).map((each) => entry(each, "✗")),
     ],
-    prefix,
   };
 }
 

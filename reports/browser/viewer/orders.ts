@@ -15,8 +15,6 @@ export function followOrder(page: Page, model: Model, view: View): void {
   view.order = order;
   if (order === undefined || panel === null) return;
   elementOf(page, "order-summary").textContent = order.summary;
-  for (const figure of panel.querySelectorAll("[data-order]"))
-    figure.hidden = figure.dataset.order !== chosen;
   const rows = order.entries.map(({ event, place, process, text, state }) => {
     const values = [text, state ?? made(page, "span.toned invalid", "impossible")].map((each) =>
       made(page, "td.value mono", each),
