@@ -2,7 +2,6 @@
 import { amount } from "../html/format.ts";
 import { shareTile, type Tile } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
-import { RARE } from "./uses.ts";
 
 export interface Situation {
   readonly name: string;
@@ -21,6 +20,8 @@ export interface SituationGroup {
   readonly warnsOfRare?: boolean;
 }
 
+/** Something that was used fewer times has met few of the other faults and operations. */
+export const RARE = 20;
 /** How many lines of a list show without a click, and how many characters a line may have. */
 const MOST = { lines: 5, characters: 300 };
 

@@ -71,7 +71,7 @@ it("points out what was rare or unused, and keeps names as text", () => {
   }));
   expect(hardlyUsed(uses)).toBe("snapshot (5 times)");
   expect(hardlyUsed(uses.slice(0, 1))).toBeUndefined();
-  expect(usesFigure(uses).text).toMatch(/Never.*&lt;move&gt;.*snapshot.*only 5.*partition.*>223/);
+  expect(usesFigure(uses).text).toMatch(/partition.*>223.*snapshot.*only 5.*never reached.*&lt;move&gt;/);
 });
 
 it("does not call a request untested that only random runs have made", () => {

@@ -9,7 +9,8 @@ import { abridged } from "../../../reports/html/remedy.ts";
 import type { FigureHistory, NightTest, Slowdowns } from "../../../reports/night/night.ts";
 import { nightBody } from "../../../reports/night/page.ts";
 import { NIGHT_STYLE } from "../../../reports/night/style.ts";
-import { hardlyUsed, USES_STYLE, usesFigure } from "../../../reports/summary/uses.ts";
+import { SITUATIONS_STYLE } from "../../../reports/summary/situations.ts";
+import { hardlyUsed, usesFigure } from "../../../reports/summary/uses.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../metrics/table.ts";
 import { nanosOf } from "../../metrics/words.ts";
@@ -116,7 +117,7 @@ export async function pageOfNight(
   return {
     ...summary,
     body,
-    style: NIGHT_STYLE + USES_STYLE,
+    style: NIGHT_STYLE + SITUATIONS_STYLE,
     crumbs: [name, `night of ${minute(started)} UTC`],
   };
 }
