@@ -9,10 +9,15 @@ const USUAL: readonly string[] = ["level", "time", "timestamp", "ts", "caller", 
 /** Go's logger puts its prefix before the time, and Redis puts its process there. */
 const PREFIXED_TIME = /^(\S{1,16}?) ?(?:\d{4}\/\d\d\/\d\d|\d\d \w{3} \d{4}) \d\d:\d\d:[\d.]+ /;
 
-/** The line without its time. A line of JSON gives its message, and then its other fields. */
+/** The line without its time. */
 export function withFields(line: string): string {
   const text = withoutTime(line).trimEnd();
-  if (!text.startsWith("{")) return text.replace(PREFIXED_TIME, "$1 ");
+  return text.startsWith("{") ? messageOf(text) : text.replace(PREFIXED_TIME, "$1 ");
+}
+
+/** A line of JSON gives its message, and then its other fields. Any other line stays as it is. */
+export function messageOf(text: string): string {
+  if (!text.startsWith("{")) return text;
   const all = fields(unlessThrown(() => JSON.parse(text), null));
   const main = "msg" in all ? "msg" : "message";
   const message = all[main];

@@ -3,23 +3,13 @@
 import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { counted, micros } from "../html/format.ts";
+import { messageOf } from "../logs/text.ts";
 import type { Row } from "./rows.ts";
 
 /** The limit on lines of all nodes together. */
 const MOST = 12_000;
 /** The time that a line begins with, which the report shows in its own way. */
 const STAMP = /^\d{4}-\d\d-\d\dT[\d:.]+Z /;
-/** Fields that every line of JSON has. */
-const USUAL: ReadonlySet<string> = new Set([
-  "msg",
-  "level",
-  "time",
-  "ts",
-  "caller",
-  "pid",
-  "hostname",
-  "name",
-]);
 
 interface Line {
   readonly number: number;
@@ -52,7 +42,7 @@ export function logRows(
     return [...kept, ...recent].flatMap((line, i, all): Row[] => {
       const row = { kind: "log", time: micros(line.time), rank: 1, from: node } as const;
       const whole = line.text.replace(STAMP, "");
-      const text = said(whole);
+      const text = messageOf(whole);
       const left = line.number - (all[i - 1]?.number ?? -1) - 1;
       const omitted = { from: micros(all[i - 1]?.time ?? line.time), count: left };
       return [
@@ -63,19 +53,4 @@ export function logRows(
       ];
     });
   });
-}
-
-/** The message of a line of JSON, then its other fields. */
-function said(line: string): string {
-  if (!line.startsWith("{")) return line;
-  try {
-    const fields = JSON.parse(line);
-    if (fields.msg === undefined) return line;
-    const rest = Object.entries(fields).filter(([name]) => !USUAL.has(name));
-    return rest.length === 0
-      ? String(fields.msg)
-      : `${fields.msg} ${JSON.stringify(Object.fromEntries(rest))}`;
-  } catch {
-    return line;
-  }
 }

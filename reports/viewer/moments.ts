@@ -2,7 +2,6 @@
 
 import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import type { MessageRecord } from "../../core/result.ts";
 import { allRivals } from "../explain/circumstances.ts";
 import type { Moment } from "../explain/explainer.ts";
 import { faultLabel } from "../explain/fault-effects.ts";
@@ -54,28 +53,9 @@ export function stretchesOf({ run, scene, story, around }: ViewerInput, relevanc
     story.until,
     story.from < story.until ? CONTEXT : 3 * CONTEXT,
   );
-  if (!run.messages.some(({ decoded }) => decoded !== undefined))
-    return [...asked, violation, ...moments(run, scene, story).map(at)];
-  // A final read shows that something went wrong, but not when.
-  const isFinal = story.from >= (run.result?.phases.recovery ?? Infinity);
-  const pick = (messages: readonly MessageRecord[]): MessageRecord | undefined =>
-    messages.find((message) => relevance.isRelated(message) && (!isFinal || message.sent < story.from)) ??
-    messages[0];
-  const repeats = [...relevance.repeats.keys()].sort((a, b) => a.sent - b.sent);
-  const repeated = (role: string): Stretch[] => {
-    const repeat = pick(repeats.filter(({ decoded }) => decoded?.role === role));
-    const first = repeat && relevance.repeats.get(repeat);
-    return first === undefined ? [] : [stretch(`A ${role} is repeated`, first, repeat?.sent, 2 * CONTEXT)];
-  };
-  const unanswered = pick([...relevance.unanswered]);
-  return [
-    ...asked,
-    ...ofSteps(story, violation, times, stretch),
-    ...momentsIn(story).map(at),
-    ...repeated("request"),
-    ...repeated("response"),
-    ...(unanswered ? [at({ title: "A request gets no response", time: unanswered.sent })] : []),
-  ];
+  return run.messages.some(({ decoded }) => decoded !== undefined)
+    ? [...asked, ...ofSteps(story, violation, times, stretch), ...momentsIn(story).map(at)]
+    : [...asked, violation, ...moments(run, scene, story).map(at)];
 }
 
 /** The violation with the steps that lead to it, if they are among few messages. A result that shows much later stands apart. */

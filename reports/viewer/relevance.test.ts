@@ -45,7 +45,7 @@ it("relates what has a value of the witness, or passed its node meanwhile", () =
   expect(chosen((relevance, message) => relevance.isRelated(message), ...exchanges)).toEqual([1, 9_500]);
 });
 
-it("marks a request without a response, and the same one sent again", () => {
+it("marks a request without a response", () => {
   const exchanges = [
     "1 api>pay POST 1 = ok",
     "50 api>pay POST 2",
@@ -54,6 +54,4 @@ it("marks a request without a response, and the same one sent again", () => {
     "70 api>db A = 1",
   ];
   expect(chosen(({ unanswered }, message) => unanswered.has(message), ...exchanges)).toEqual([50]);
-  expect(chosen(({ repeats }, message) => repeats.get(message) === 50e6, ...exchanges)).toEqual([900]);
-  expect(chosen(({ repeats }, message) => repeats.has(message), ...exchanges)).toEqual([900]);
 });

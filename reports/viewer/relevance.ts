@@ -16,8 +16,6 @@ export interface Relevance {
   isRelated(message: MessageRecord): boolean;
   /** Requests that arrived, and to which no response did. */
   readonly unanswered: ReadonlySet<MessageRecord>;
-  /** For a message of a kind that mostly differs: when its receiver was first sent the same. */
-  readonly repeats: ReadonlyMap<MessageRecord, Nanos>;
 }
 
 /** A request with its responses. */
@@ -69,9 +67,6 @@ export function relevanceOf(
           ? first
           : [],
       ),
-    ),
-    repeats: repeatsAmong(
-      relevant.flat().filter(({ to, sent, arrived }) => to !== CLIENTS && sent >= load && arrived !== null),
     ),
   };
 }
@@ -134,25 +129,4 @@ function concerning(
         sent <= op.completeTime &&
         (process === undefined ? op.node === from || op.node === to : process === op.process),
     );
-}
-
-function repeatsAmong(messages: readonly MessageRecord[]): Map<MessageRecord, Nanos> {
-  const kinds = new Map<string, MessageRecord[]>();
-  for (const message of messages) {
-    const { role, operation, isError } = message.decoded ?? {};
-    const kind = `${message.to} ${role} ${operation}`;
-    if (!isError && kinds.get(kind)?.push(message) === undefined) kinds.set(kind, [message]);
-  }
-  const repeats = new Map<MessageRecord, Nanos>();
-  for (const all of kinds.values()) {
-    const firsts = new Map(all.toReversed().map((message) => [message.what, message]));
-    const hasValues = ({ what, decoded }: MessageRecord): boolean =>
-      decoded?.role === "request" ? what !== decoded.operation : firsts.size > 2;
-    if (firsts.size <= all.length / 3) continue;
-    for (const message of all.filter(hasValues)) {
-      const first = firsts.get(message.what) as MessageRecord;
-      if (first !== message) repeats.set(message, first.sent);
-    }
-  }
-  return repeats;
 }

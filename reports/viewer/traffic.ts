@@ -6,7 +6,7 @@ import type { Nanos } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { callsOf, ownerOf } from "../account/calls.ts";
 import { isMessageOf } from "../explain/explainer.ts";
-import { at, lasting, micros, where } from "../html/format.ts";
+import { lasting, micros, where } from "../html/format.ts";
 import { shortened, visible } from "../html/html.ts";
 import type { ViewerInput } from "./data.ts";
 import { nearest, type Stretch } from "./moments.ts";
@@ -129,7 +129,6 @@ function ownersOf(
 
 function rowOf(message: MessageRecord, relevance: Relevance, fate: string | undefined): Row {
   const { from, to, what, whole, sent, arrived, decoded, connection, serves, waitsAt, isHeld } = message;
-  const first = relevance.repeats.get(message);
   // A FIN also fails to arrive if the other end has closed already.
   const isLost = arrived === null && !isHeld && what !== "FIN";
   const way = isLost
@@ -139,7 +138,6 @@ function rowOf(message: MessageRecord, relevance: Relevance, fate: string | unde
       : arrived !== null && arrived - sent > SLOW && `arrived ${lasting(arrived - sent)} later`;
   const notes = [
     fate || way || (relevance.unanswered.has(message) && "no response arrived"),
-    first !== undefined && `the same as at ${at(first)}`,
     waitsAt && visible(`still waits at ${where(waitsAt)}`),
   ].filter((note) => typeof note === "string");
   return {
