@@ -75,7 +75,8 @@ export function focusOf(incident: Incident<Recording>): Focus {
     each.f === culprit?.f &&
     !witness.includes(each) &&
     JSON.stringify(each.output) === JSON.stringify(culprit.output);
-  const named = (isSmall ? earlier : proofOf(incident, earlier)).filter((each) => !isRepetition(each));
+  const proof = [...witness, ...around(window, FEW)].filter(({ f }) => f !== FINAL);
+  const named = (isSmall ? earlier : proof).filter((each) => !isRepetition(each));
   const cut = calls.filter(
     (call) =>
       call.fate !== undefined &&
@@ -128,13 +129,6 @@ function comparisonBegan({ run, scene }: Incident<Recording>): Nanos {
     ({ cause, from }) => cause !== "crashed" && cause !== "exited" && from >= (probed?.time ?? Infinity),
   );
   return restart?.from ?? Infinity;
-}
-
-/** The witness, the few operations since the state was right, and one whose message was delivered again. */
-function proofOf({ witness, window }: Incident<Recording>, all: readonly Operation[]): Operation[] {
-  const [again] = window.redelivered[0] ?? [];
-  const repeated = again ? all.filter((each) => mentionsIdOf([each], again.what)) : [];
-  return [...witness, ...around(window, FEW), ...repeated].filter(({ f }) => f !== FINAL);
 }
 
 /** Whether it was made for one of the operations, perhaps by a worker. */

@@ -3,13 +3,11 @@
  * the cause.
  */
 
-import { tookEffect } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import { isCausedBy } from "../../core/timeline/fault-outages.ts";
 import { CAUSES, type Outage, returnOf } from "../../core/timeline/node-outages.ts";
-import { at, counted, listed, where } from "../html/format.ts";
-import { faultLabel } from "./fault-effects.ts";
+import { at, listed, where } from "../html/format.ts";
 import type { Incident, Recording } from "./incident.ts";
 import { type Leadership, leaderLabel, type Overlap, overlapsOf } from "./leadership.ts";
 import { type NodeEvent, RANK, type Row } from "./row.ts";
@@ -18,9 +16,7 @@ import { clipped } from "./values.ts";
 import { SHORTLY } from "./window.ts";
 
 export function circumstancesOf(incident: Incident<Recording>, suspects: Suspects): Row[] {
-  return [outageSteps, messageSteps, redeliverySteps, leaderSteps].flatMap((supply) =>
-    supply(incident, suspects),
-  );
+  return [outageSteps, messageSteps, leaderSteps].flatMap((supply) => supply(incident, suspects));
 }
 
 /** Nodes that led at once during the violation or shortly before. */
@@ -212,28 +208,4 @@ function messageSteps({ window: { subject, messages, repeated } }: Incident<Reco
   return [{ text, time: last.arrived ?? 0, rank: 0.7, marks: events.toReversed() }];
 }
 
-/** A fact that may lead to the cause where no operation does. */
-function redeliverySteps({ scene, window: { redelivered } }: Incident<Recording>): Row[] {
-  const [first] = redelivered[0] ?? [];
-  if (first === undefined || redelivered.length > FEW_REDELIVERED) return [];
-  const during = scene.spans.filter(
-    (span) =>
-      tookEffect(span) &&
-      redelivered.some(([once, again]) => span.from <= (again?.sent ?? 0) && span.until >= (once?.sent ?? 0)),
-  );
-  const labels = [...new Set(during.map((span) => faultLabel(span, scene.nodes)))];
-  const when = labels.length === 0 || labels.length > 2 ? "" : `, during ${listed(labels)}`;
-  const text = `${counted(redelivered.length, "message")} with a write's id arrived more than once${when}.`;
-  return [
-    {
-      text,
-      time: first.sent,
-      rank: 1.6,
-      marks: [{ node: first.to, time: first.sent, kind: "other", label: "receives one" }],
-    },
-  ];
-}
-
-/** With more redelivered messages than this, redelivery is taken to be how the system works. */
-const FEW_REDELIVERED = 20;
 const MESSAGE_LENGTH = 44;

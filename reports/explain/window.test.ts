@@ -69,17 +69,6 @@ describe("a lost element", () => {
     ]);
   });
 
-  it("counts the extra restart of atStartup apart from the kills", () => {
-    const kill = [
-      '3s nemesis invoke start-kill {"atStartup":true}',
-      '4s nemesis ok start-kill {"nodes":["n1"]}',
-    ];
-    const trace = [outage(3, "kill"), outage(4, "kill")].flat();
-    expect(storyOf(runOf(set, [...added, kill, gone[0]], { trace }))?.pasts[0]?.text).toContain(
-      "n1 was killed to set up a fault during startup at 3.000 s, was killed at 4.000 s",
-    );
-  });
-
   it("is lost between the last read that has it and the first that lacks it", () => {
     const script = [
       ...added,
@@ -254,27 +243,6 @@ it("is between the two deliveries of a duplicate", () => {
     runOf(finds({ name: "duplicate effect", witness: [0, 11], facts }), script, { messages }),
   );
   expect(steps.join(" ")).toMatch(/kill on n1\. mail receives POST \/send\/id-1 twice/);
-});
-
-it("points to the writes that were delivered again, if it is not known which went wrong", () => {
-  const writes = [
-    op(1, "n1", "deposit", { id: "id-1" }),
-    fault(2, "reset"),
-    fault(4, "pause"),
-    fault(5, "kill"),
-  ];
-  const messages = [2.1e9, 3e9].map((sent) => ({
-    from: "queue",
-    to: "worker",
-    what: "id-1",
-    sent,
-    arrived: sent + 1,
-  }));
-  const anomaly = { name: "wrong final state", witness: [15], facts: { culprit: 15 } };
-  const run = runOf(finds(anomaly), [...writes, op(9, "n1", "final", null, 2)], { messages });
-  expect(stepsOf(run)).toContainEqual(
-    expect.stringMatching(/^1 message .* during connection reset on n1\.$/),
-  );
 });
 
 it("does not take the polls of the final state for deliveries", () => {

@@ -6,7 +6,7 @@ import type { Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import type { Recording } from "./incident.ts";
-import { idsIn, isAbout, messagesAbout, repeatsIn, type Subject, subjectOf } from "./subject.ts";
+import { messagesAbout, repeatsIn, type Subject, subjectOf } from "./subject.ts";
 
 /** How long before a violation something may have ended and still be mentioned. */
 export const SHORTLY: Nanos = 5e9;
@@ -30,12 +30,8 @@ export interface Window {
   readonly messages: readonly MessageRecord[];
   /** Those of them that delivered the same thing to one node. */
   readonly repeated: readonly MessageRecord[] | undefined;
-  /** Of a wrong final state without a subject: the deliveries of each message with a write's id that came again. */
-  readonly redelivered: readonly (readonly MessageRecord[])[];
 }
 
-/** How many repeated messages are searched for ids. */
-const MOST_REPEATS = 200;
 /** Without a right result before it, more operations than these say nothing of where a wrong one came from. */
 const MOST_SINCE_START = 3;
 
@@ -79,18 +75,7 @@ export function windowOf(
         )
       : [];
   const between = right || since.length <= MOST_SINCE_START ? since : [];
-  const redelivered = culprit?.f === FINAL && subject === undefined ? redeliveredIn(run) : [];
-  const known = {
-    culprit,
-    against,
-    lastRight: right,
-    origin,
-    between,
-    subject,
-    messages,
-    repeated,
-    redelivered,
-  };
+  const known = { culprit, against, lastRight: right, origin, between, subject, messages, repeated };
   // The deliveries are the duplicate itself: the read that shows it may come much later.
   if (repeated !== undefined && repeated.length === facts.count)
     return {
@@ -117,12 +102,6 @@ function withoutFinalReads(
           (node === from || node === to) && sent >= invokeTime && sent <= completeTime,
       ),
   );
-}
-
-function redeliveredIn({ history, messages = [] }: Recording): MessageRecord[][] {
-  const repeats = repeatsIn(withoutFinalReads(history.client, messages)).slice(0, MOST_REPEATS);
-  const ids = repeats.length === 0 ? undefined : idsIn(history.client);
-  return ids === undefined ? [] : repeats.filter(([first]) => isAbout(ids, first?.what ?? ""));
 }
 
 /** The operations of the window beside the witness. Those in between count only if there are at most `most`. */

@@ -7,7 +7,6 @@ import { type FaultSpan, fields, strings, tookEffect } from "../../../core/histo
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { isCausedBy } from "../../../core/timeline/fault-outages.ts";
 import type { Outage } from "../../../core/timeline/node-outages.ts";
-import { fileEventOf, SNAPSHOT_FILE, TRUNCATED_FILE } from "../../../protocols/raft/file-events.ts";
 import { at, listed } from "../../html/format.ts";
 import { faultLabel } from "../fault-effects.ts";
 import { diskLossesIn } from "../faults/lost-disks.ts";
@@ -34,20 +33,6 @@ interface Milestone {
 const MOST_NODES = 2;
 /** The latest ones stay, and all kinds of truncations and snapshots. */
 const MOST_OTHER_MILESTONES = 4;
-/** Calls on files within this time belong to one snapshot. */
-const ONE_SNAPSHOT: Nanos = 100e6;
-/** How long a node takes to set up an empty disk. */
-const SETUP: Nanos = 100e6;
-/** A database of pages resizes its file in order to grow, and deletes entries without resizing it. */
-const DATABASE_ENDINGS: readonly string[] = [
-  ".bolt",
-  ".bbolt",
-  ".boltdb",
-  ".db",
-  ".mdb",
-  ".sqlite",
-  ".sqlite3",
-];
 
 /** By the events of `logs.events` and of Raft's messages. */
 const EVENTS = new Map([
@@ -65,8 +50,6 @@ const ENDS: { readonly [cause in Outage["cause"]]: string } = {
   exited: "exited",
   paused: "was paused",
 };
-
-const AS_PREPARATION = "to set up a fault during startup";
 
 /** `culprit` is the node that the violation is about, if the anomaly does not name that node itself. */
 export function pastsOf(incident: Incident<Recording>, culprit: NodeId | undefined): Past[] {
@@ -90,9 +73,9 @@ export function pastsOf(incident: Incident<Recording>, culprit: NodeId | undefin
   return [...new Set(named === undefined ? [...elected, ...concerned] : [named, ...elected])]
     .filter((node) => scene.nodes.includes(node))
     .flatMap((node) => {
-      // A lost disk takes the earlier snapshots with it, and the files that the node then creates are only its setup.
+      // A lost disk takes the earlier snapshots with it.
       const lost = diskLossesIn(incident).findLast((span) => span.nodes.includes(node));
-      const ofLog = logMilestones(incident, node).filter(({ time }) => !lost || time > lost.doneBy + SETUP);
+      const ofLog = logMilestones(incident, node).filter(({ time }) => !lost || time > lost.doneBy);
       const outages = outageMilestones(incident, node);
       const elections = electionsIn(incident).filter((each) => each.node === node);
       const rest = merged([...outages, ...faultMilestones(incident, node), ...elections]);
@@ -142,49 +125,22 @@ function merged(milestones: readonly Milestone[]): Milestone[] {
     .sort(byTime);
 }
 
-/** Files speak only for what the run has no events of. */
 function logMilestones({ run, until }: Incident<Recording>, node: NodeId): Milestone[] {
   const loaded = run.trace.find(({ kind }) => kind === "phase-load")?.time ?? 0;
-  const all = [
-    ...run.trace.map((each) => ({
-      ...each,
-      kind: String(each.detail.event ?? each.kind),
-      path: each.detail.path,
-    })),
-    ...(run.files ?? []).map((each) => ({ ...each, kind: fileEventOf(each.call, each.path) ?? "" })),
-  ];
-  const kinds = new Set(all.map(({ kind }) => kind));
-  const hasSnapshots = [...EVENTS.keys()].some((kind) => kind !== "log-truncated" && kinds.has(kind));
-  let written = -Infinity;
+  const all = run.trace.map((each) => ({ ...each, kind: String(each.detail.event ?? each.kind) }));
+  const hasBeginnings = all.some(({ kind }) => kind === "snapshot-begun");
   return all
     .filter((each) => each.node === node && each.time >= loaded && each.time <= until)
-    .flatMap(({ kind, time, path }): Milestone | [] => {
-      const isDatabase = DATABASE_ENDINGS.some((ending) => String(path).endsWith(ending));
-      // The same call also makes a file longer, and the trace does not have the sizes.
-      if (kind === TRUNCATED_FILE && !kinds.has("log-truncated") && !isDatabase)
-        return { words: `resized the file ${shortPath(String(path))}`, time };
-      if (kind === SNAPSHOT_FILE && !hasSnapshots) {
-        const isNew = time - written > ONE_SNAPSHOT;
-        written = time;
-        // Only the name suggests a snapshot, and the file may as well be a marker or a lock.
-        return isNew ? { words: `wrote the file ${shortPath(String(path))}`, time } : [];
-      }
-      const words = kind === "snapshot-saved" && kinds.has("snapshot-begun") ? undefined : EVENTS.get(kind);
+    .flatMap(({ kind, time }): Milestone | [] => {
+      const words = kind === "snapshot-saved" && hasBeginnings ? undefined : EVENTS.get(kind);
       return words === undefined ? [] : { words, time };
     });
 }
 
 /** A lost disk has a sentence of its own, so it does not appear here as a mere restart. */
 function outageMilestones(incident: Incident<Recording>, node: NodeId): Milestone[] {
-  const { run, scene, until } = incident;
+  const { scene, until } = incident;
   const lost = diskLossesIn(incident);
-  // A fault with `atStartup` takes its victim down twice: first to make it start, and then at a system call.
-  const preparing = run.history.nemesis
-    .filter(({ value }) => fields(value).atStartup === true)
-    .flatMap(({ index }) => scene.spans.filter((span) => span.index === index))
-    .map(
-      (span) => scene.outages.find((each) => each.node === node && isCausedBy(span, node, each.from))?.from,
-    );
   return scene.outages
     .filter((outage) => outage.node === node && outage.from < until)
     .filter(({ from }) => !lost.some((span) => isCausedBy(span, node, from)))
@@ -192,7 +148,6 @@ function outageMilestones(incident: Incident<Recording>, node: NodeId): Mileston
       if (kind === "paused") return [{ words: ENDS[cause], time, until: back <= until ? back : Infinity }];
       const loss = scene.losses.find((each) => each.node === node && each.time >= time && each.time <= back);
       const damage = loss ? ` (${loss.text})` : "";
-      if (preparing.includes(time)) return [{ words: `${ENDS[cause]}${damage} ${AS_PREPARATION}`, time }];
       const end = { words: `${ENDS[cause]}${damage}`, time };
       return back <= until ? [end, { words: "restarted", time: back }] : [end];
     });

@@ -91,19 +91,6 @@ it("keeps the damage for which a fault has restarted the stuck node", () => {
   expect(told(`${damage}\n${SERVED_WITHOUT_N2}`, { trace })?.pasts[0]?.text).toMatch(/bit-flip in wal/);
 });
 
-it("goes by the files if the store declares no events", () => {
-  const files = [
-    { time: 1e9, node: "n2", call: "open", path: "snapshot.tmp" },
-    { time: 1.01e9, node: "n2", call: "rename", path: "snapshot.json" },
-    { time: 2e9, node: "n2", call: "truncate", path: "raft.log" },
-    { time: 3e9, node: "n2", call: "truncate", path: "term.json" },
-    { time: 4e9, node: "n2", call: "truncate", path: "log.bolt" },
-  ];
-  expect(told(SERVED_WITHOUT_N2, { files })?.pasts[0]?.text).toBe(
-    "Before the violation, n2 wrote the file snapshot.tmp at 1.000 s, and resized the file raft.log at 2.000 s.",
-  );
-});
-
 it("says which node the recovery kept cut off", () => {
   const story = told(SERVED_WITHOUT_N2);
   expect(story?.headline).toMatch(/for 60 s with n3 cut off$/);
