@@ -56,38 +56,6 @@ it("keeps those rows among hundreds of calls, and leaves out a worker's polls", 
   expect(lines.join()).not.toContain("jobs");
 });
 
-it("narrows the rows of a long account, so that a terminal does not wrap them", () => {
-  const call = (i, delay) => ({
-    who: "checkout",
-    text: `update orders set status = 'failed' where id = ${i} and status = 'pending'`,
-    sites: [
-      { file: "src/db.ts", line: 5 },
-      { file: "src/orders.ts", line: 30 + i },
-    ],
-    outcome: `UPDATE 1; ${delay}`,
-    delay,
-  });
-  const lines = (count) =>
-    accountLines({
-      form: "table",
-      note: "",
-      anomaly: {},
-      steps: Array.from({ length: count }, (_, i) => call(i, "70 s after checkout")),
-    });
-  expect(lines(6)[1]).toMatch(/db\.ts:5 ← src\/orders\.ts:31 +UPDATE 1; 70 s after checkout$/);
-  expect(lines(7).slice(0, 2)).toEqual([
-    expect.stringMatching(/… {2}src\/db\.ts:5 ← src\/orders\.ts:30 {2}UPDATE 1; 70 s after checkout$/),
-    expect.stringMatching(/… {2}src\/orders\.ts:31 {2}UPDATE 1$/),
-  ]);
-  expect(
-    Math.max(
-      ...lines(7)
-        .slice(1)
-        .map(({ length }) => length),
-    ),
-  ).toBeLessThanOrEqual(96);
-});
-
 it("offers the least important steps first for leaving out, and keeps the line that names a caller", () => {
   const call = (who, rank, role) => ({ who, rank, role, text: "", outcome: "ok" });
   const steps = [

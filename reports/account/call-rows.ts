@@ -181,7 +181,7 @@ function timed(row: Row, { request: { sent, serves }, operation }: Call, { opera
   const last = operations.findLast(({ invokeTime }) => invokeTime <= sent);
   if (operation || typeof serves === "number" || !last || sent - last.completeTime < LONG_AFTER) return row;
   const when = `${lasting(sent - last.completeTime)} after ${nameOf(last)}`;
-  return { ...row, outcome: [row.outcome, when].filter(Boolean).join("; "), delay: when };
+  return { ...row, outcome: [row.outcome, when].filter(Boolean).join("; ") };
 }
 
 function serviceOf(node: string): string {

@@ -120,7 +120,7 @@ export function staleRows({ read, newer, evidence }: StaleRead, focus: Focus): R
       ...plain,
       text: `to ${call.request.to}: ${plain.text}`,
       outcome: [plain.outcome, ...remarks].join("; "),
-      isWide: true,
+      quotesCallers: true,
       ...(own && { sites: [site, own] }),
     };
   };

@@ -19,7 +19,7 @@ export function accountTable({ steps: rows, note, anomaly }: Story): Html {
     return html`<tr class="${role}" data-step="${i + 1}" ${selecting(row)}><td class="num">${role && MARKS[role]} ${i + 1}</td><th>${shortened(whoOf(rows, i), 40)}</th>${cells}</tr>`;
   });
   const marked = rows
-    .filter(({ role, isWide }) => role !== undefined || isWide)
+    .filter(({ role, quotesCallers }) => role !== undefined || quotesCallers)
     .flatMap(({ sites = [] }) => sites);
   const sites = [...marked, ...rows.flatMap(({ sites = [] }) => sites.slice(0, 1))].filter(
     ({ text }) => text,

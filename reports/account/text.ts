@@ -9,30 +9,16 @@ export const MARKS = { fault: "!", wrong: "✗" } as const;
 export const IF_INTENDED = "If this is on purpose, give defineWorkload this line:";
 const LONGEST_TEXT = 160;
 const LONGEST_PATH = 40;
-/** An account that takes more room than this gets the narrow layout. */
-const ROOM = { rows: 12, columns: 96 };
-
-/** Calls are cut so that lines have about `columns`, but not below `leastCall`. */
-interface Layout {
-  readonly columns: number;
-  readonly leastCall: number;
-  /** A longer place pushes its outcome to the right. */
-  readonly mostAligned: number;
-}
-
-const WIDE: Layout = { columns: 118, leastCall: 44, mostAligned: Infinity };
-const NARROW: Layout = { columns: ROOM.columns, leastCall: 24, mostAligned: 16 };
+/** Calls are cut so that lines have about so many columns, but a call keeps at least `LEAST_CALL`. */
+const COLUMNS = 118;
+const LEAST_CALL = 44;
 
 /** Undefined unless the story is a table. */
 export function accountLines({ form, steps: rows, note, anomaly }: Story): string[] | undefined {
   if (form !== "table") return undefined;
   const declaration = anomaly.facts?.declaration;
   const declaring = typeof declaration === "string" ? [IF_INTENDED, `  ${declaration}`] : [];
-  const ending = [...(note === "" ? [] : [note]), ...declaring];
-  const wide = table(rows, WIDE);
-  const height = [...wide, ...ending].reduce((sum, { length }) => sum + Math.ceil(length / ROOM.columns), 0);
-  const isTall = height > ROOM.rows && wide.some(({ length }) => length > ROOM.columns);
-  return [...(isTall ? table(rows.map(narrowed), NARROW) : wide), ...ending];
+  return [...table(rows), ...(note === "" ? [] : [note]), ...declaring];
 }
 
 /** The steps that go with a picture on a page, marked and numbered as those of a table are. */
@@ -67,34 +53,14 @@ function continuationsOf(rows: readonly Row[], start: number): number[] {
   return end < 0 ? later : later.slice(0, end);
 }
 
-/** It repeats neither the lines of code of earlier rows, unless it has no other, nor the delay of the row above. */
-function narrowed(row: Row, i: number, rows: readonly Row[]): Row {
-  const { sites = [], outcome, delay } = row;
-  const shown = rows.slice(0, i).flatMap((each) => each.sites?.map(pathOf) ?? []);
-  const unshown = sites.filter((site) => !shown.includes(pathOf(site)));
-  const isRepeated = outcome !== undefined && delay !== undefined && delay === rows[i - 1]?.delay;
-  return {
-    ...row,
-    sites: unshown.length > 0 ? unshown : sites.slice(0, 1),
-    ...(isRepeated && { outcome: outcome.slice(0, -`; ${delay}`.length) }),
-  };
-}
-
-function table(rows: readonly Row[], { columns, leastCall, mostAligned }: Layout): string[] {
+function table(rows: readonly Row[]): string[] {
   const calls = rows.filter(({ outcome }) => outcome !== undefined);
   const widest = (some: readonly Row[], of: (row: Row) => string | undefined): number =>
     Math.max(0, ...some.map((row) => of(row)?.length ?? 0));
-  const [whos, places] = [widest(rows, ({ who }) => who), Math.min(mostAligned, widest(calls, placeOf))];
-  const room = columns - 12 - whos - places - widest(calls, ({ outcome }) => outcome);
+  const [whos, places] = [widest(rows, ({ who }) => who), widest(calls, placeOf)];
+  const room = COLUMNS - 12 - whos - places - widest(calls, ({ outcome }) => outcome);
   const texts = Math.min(
-    Math.max(
-      leastCall,
-      room,
-      Math.min(
-        WIDE.leastCall,
-        widest(calls, ({ isWide, text }) => (isWide ? text : "")),
-      ),
-    ),
+    Math.max(LEAST_CALL, room),
     widest(calls, ({ text }) => text),
   );
   return rows.map((row, i) => {

@@ -22,10 +22,8 @@ export interface Row {
   readonly sites?: readonly CallSite[] | undefined;
   /** Only a call has one: its reply, or what became of it. */
   readonly outcome?: string;
-  /** The end of its text matters too, so a narrow table does not cut that text more than a wide table would. */
-  readonly isWide?: boolean;
-  /** The end of the outcome that says how late the call came. */
-  readonly delay?: string;
+  /** A page quotes its callers too, since they tell it from a row that is alike. */
+  readonly quotesCallers?: boolean;
   /** The exchange of the call that it is about, by which a page finds that call. */
   readonly exchange?: number | undefined;
   /** Likewise, the index in the history of the fault that it states, or of the operation whose result it is. */
