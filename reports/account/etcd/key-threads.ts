@@ -7,10 +7,9 @@ import { patternOf } from "../../../checkers/end-state/keys.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { CLIENTS } from "../../../core/plan/regions.ts";
-import { covers, isOneKey } from "../../../protocols/wire/etcd/keys.ts";
+import { covers } from "../../../protocols/wire/etcd/keys.ts";
 import type { Lease } from "../../../protocols/wire/etcd/leases.ts";
 import { isPut, type Write } from "../../../protocols/wire/etcd/store.ts";
-import { watchesIn } from "../../../protocols/wire/etcd/watches.ts";
 import { counted, lasting } from "../../html/format.ts";
 import { leaseText } from "./texts.ts";
 import {
@@ -18,12 +17,10 @@ import {
   PARTS,
   type Source,
   sentence,
-  startedAt,
   type Thread,
   type Told,
   wrongFamily,
 } from "./thread.ts";
-import { endRows, watchRow } from "./watch-threads.ts";
 
 /** The oldest first. */
 export function keyThreads(source: Source, leases: readonly Lease[]): Thread[] {
@@ -64,10 +61,8 @@ export function keyThreads(source: Source, leases: readonly Lease[]): Thread[] {
         diagnosis: { title: "Orphaned key", clause },
         rows: () => [
           ...putRows(put, lease, source),
-          ...cancellationRows(put, noticeable, successor.time, source),
           source.rowOf(successor.request, PARTS.core),
           ...(lease ? renewalRows(lease, key, successor.time, source) : []),
-          ...waitingRows(key, source),
         ],
       },
     ];
@@ -101,30 +96,8 @@ function putRows({ step, request }: Write, lease: Lease | undefined, source: Sou
   return lease ? [source.rowOf(lease.grant, PARTS.support), row] : [row];
 }
 
-/** The last watch of its node that the store cancelled in this time, which may have made the program begin anew. */
-function cancellationRows({ request }: Write, from: Nanos, until: Nanos, source: Source): Told[] {
-  const watch = watchesIn(source.messages, until).findLast(
-    (each) => each.request.from === request.from && each.end?.by === "store" && each.end.time >= from,
-  );
-  return watch ? endRows(watch, false, source).map((row) => ({ ...row, rank: PARTS.support })) : [];
-}
-
 function renewalRows({ id, grant, renewals }: Lease, key: string, since: Nanos, { focus }: Source): Told[] {
   const { length } = renewals.filter(({ sent }) => sent > since);
   const text = `renews ${leaseText(id)} ${counted(length, "more time")}, so ${key} stays`;
   return length === 0 ? [] : [sentence(grant.from, focus.until - 1, text, PARTS.core)];
-}
-
-/** A candidate of an election watches the key before its own, which is this one or waits for it in turn. */
-function waitingRows(key: string, source: Source): Told[] {
-  const { messages, focus } = source;
-  const watches = watchesIn(messages, focus.until).filter(
-    ({ asked: { keys } }) => isOneKey(keys) && wrongFamily(focus, LEFTOVER_KEY, keys.key)?.includes(keys.key),
-  );
-  const open = [...groupBy(watches, ({ request, asked }) => `${request.from} ${asked.keys.key}`).values()]
-    .filter((own) => own.at(-1)?.end === undefined && own.at(-1)?.events.length === 0)
-    .flatMap((own) => own.findLast(({ request }) => request.site) ?? own.slice(-1))
-    .filter(({ request: { from, sent } }) => sent > startedAt(focus, from, focus.until));
-  const watch = open.find(({ asked }) => asked.keys.key === key) ?? open.at(-1);
-  return watch ? [{ ...watchRow(watch, source), outcome: "still waits for this key" }] : [];
 }

@@ -594,22 +594,6 @@ describe("a wrong end state", () => {
     expect(headline).toBe("Silent watch: api-2 still lacks /routes/b, 26 s after it was written");
   });
 
-  it.each([
-    ["two lines", [41, 42], /several watchers of \/routes\/\* \(main\.go:41, main\.go:42\)/],
-    ["one line", [41, 41], /several watchers of \/routes\/\*; which/],
-  ])("blames neither of two watchers from %s that have missed the same", (_, lines, doubt) => {
-    for (const [id, line] of lines.entries()) {
-      watch(1 + id, "api-2", { ...ROUTES, start_revision: 7 }, 6, id);
-      messages.at(-2).site = site("main.go", line);
-    }
-    put(4, "api-1", "/routes/b", 7);
-    for (const id of [0, 1]) compact(id);
-    const text = stale([], ["b"]);
-    expect(text).toMatch(/^Dead watch/);
-    expect(text).toMatch(doubt);
-    expect(text).not.toMatch(/\| main\.go:4/);
-  });
-
   it("tells two watchers apart by their own lines", () => {
     for (const id of [0, 1]) {
       watch(1 + id, "api-2", { ...ROUTES, start_revision: 7 }, 6, id);
@@ -642,13 +626,6 @@ describe("a wrong end state", () => {
     it("names the deletion that a read overlooked, if the result has what the dead one missed", () => {
       put(5, "api-1", "/routes/b", 8);
       expect(stale({ a: "on", b: "on" }, { b: "on" })).toMatch(/^Missed deletion.*no longer finds the key/s);
-    });
-
-    it("does so too if a new replica has no such watcher", () => {
-      calledBy(10, () => watch(71, "api-1", ROUTES, 12));
-      const trace = [event(70, "api-1", "process-ended"), event(70.5, "api-1", "process-started")];
-      const before = [...PARTITION, "20s nemesis invoke probe"];
-      expect(stale(["a"], [], { trace, before })).toMatch(/^Missed deletion/);
     });
   });
 
@@ -694,7 +671,7 @@ describe("a wrong end state", () => {
     );
   });
 
-  it("names the key that is kept alive beside its successor, and who waits for it", () => {
+  it("names the key that is kept alive beside its successor", () => {
     grant(1, "api-2");
     put(1.1, "api-2", "/instances/1", 2, LEASE);
     watch(2, "api-1", { key: "/instances/1" }, 2);
@@ -703,7 +680,7 @@ describe("a wrong end state", () => {
     for (const seconds of [20, 40, 58]) renew(seconds, "api-2");
     const keys = ["/instances/1", "/instances/2"];
     expect(wrongKeys("leftover key", keys)).toMatch(
-      /^Orphaned key: api-2 still keeps \/instances\/1 alive.*still waits.*partition.*3 more times/s,
+      /^Orphaned key: api-2 still keeps \/instances\/1 alive.*partition.*3 more times/s,
     );
     expect(wrongKeys("leftover key", keys, { before: [] })).not.toContain("Orphaned");
   });

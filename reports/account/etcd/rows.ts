@@ -13,7 +13,6 @@ import { leasesIn, unreportedDeletions } from "../../../protocols/wire/etcd/leas
 import { accessesIn, changesIn, etcdFields, type Recorded } from "../../../protocols/wire/etcd/store.ts";
 import { factsOf } from "../../explain/incident.ts";
 import { RANK } from "../../explain/row.ts";
-import { where } from "../../html/format.ts";
 import type { Background } from "../background.ts";
 import { rowOf } from "../call-rows.ts";
 import type { Focus } from "../focus.ts";
@@ -21,8 +20,7 @@ import { overlap } from "../shared-data.ts";
 import { Difference } from "./difference.ts";
 import { keyThreads } from "./key-threads.ts";
 import { leaseThreads } from "./lease-threads.ts";
-import { keysText } from "./texts.ts";
-import { PARTS, type Source, sentence, type Thread, type Told, wrongFamily } from "./thread.ts";
+import { type Source, type Thread, type Told, wrongFamily } from "./thread.ts";
 import { watchThreads } from "./watch-threads.ts";
 
 /** The ranks of a thread's core, support and asides, by how closely it bears on the failure. */
@@ -70,15 +68,8 @@ export function etcdBackground(focus: Focus, shown: ReadonlySet<MessageRecord>):
   const second = diagnosed.length > 0 ? rival : others.find((other) => addsTo(first, other, focus));
   const ranked = (each: Thread | undefined, ranks: readonly number[]): Told[] =>
     each?.rows().map((row) => ({ ...row, rank: ranks[row.rank] ?? RANK.detail })) ?? [];
-  const twins = candidates.filter(
-    (other) =>
-      other !== first &&
-      isTwin(thread, other.thread) &&
-      (diagnosed.length > 0 ? other.thread.blamed === thread.blamed : score(other) === score(first)),
-  );
-  const isInDoubt = rival === undefined && (thread.isMixed === true || twins.length > 0);
   const told = [
-    ...ranked(isInDoubt ? unnamed(thread, twins) : thread, RANKS[prominence]),
+    ...ranked(thread, RANKS[prominence]),
     ...ranked(second?.thread, second?.isAbout ? [RANK.result] : RANKS.possible),
   ]
     .filter(({ rank, request }) => rank < RANK.detail && !(request && shown.has(request)))
@@ -109,28 +100,6 @@ function isBystander({ trouble, diagnosis, node }: Thread, { hits }: Focus): boo
       ({ request: { from, to } }) => serviceName(to) === own && from !== CLIENTS && serviceName(from) !== own,
     )
   );
-}
-
-/** Whether both are watchers of the same keys on one node, and as badly off. */
-function isTwin(a: Thread, b: Thread): boolean {
-  const isAlike = a.node === b.node && a.trouble === b.trouble && a.trouble !== "none";
-  return a.kind === "watch" && b.kind === "watch" && isAlike && overlap(a.keys, b.keys);
-}
-
-/** The rows of a watcher that cannot be told from others. They have no lines, and one row lists those of all. */
-function unnamed(thread: Thread, twins: readonly Candidate[]): Thread {
-  const openings = [thread, ...twins.map((twin) => twin.thread)].flatMap((each) => each.openings ?? []);
-  const lines = new Set(openings.flatMap(({ site }) => (site ? where(site.callers?.[0] ?? site) : [])));
-  const named = lines.size > 1 ? ` (${[...lines].join(", ")})` : "";
-  const text = `has several watchers of ${keysText(thread.keys[0] as Keys)}${named}; which of them matters is not known`;
-  const isOwn = ({ node, role }: Told): boolean => node === thread.node && role === undefined;
-  return {
-    ...thread,
-    rows: () => [
-      sentence(thread.node, Number(openings[0]?.sent) - 1, text, PARTS.core),
-      ...thread.rows().map((row) => (isOwn(row) ? { ...row, sites: undefined } : row)),
-    ],
-  };
 }
 
 function diagnosedAmong(candidates: readonly Candidate[]): Candidate[] {

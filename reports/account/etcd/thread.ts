@@ -24,11 +24,6 @@ export interface Thread {
   readonly diagnosis?: Diagnosis | undefined;
   /** Of several with a diagnosis, only those with the best evidence count. */
   readonly evidence?: number;
-  /** Of a watch: how many of the wrong keys it accounts for. */
-  readonly blamed?: number | undefined;
-  /** Of a watch: the requests that opened it, and whether those are of several watchers. */
-  readonly openings?: readonly Recorded[];
-  readonly isMixed?: boolean;
   /** Their ranks are among `PARTS`. */
   rows(): Told[];
 }

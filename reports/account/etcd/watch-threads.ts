@@ -1,15 +1,13 @@
 /** The watches that a node opened on the same keys, one after the other, and the changes that none of them received. */
 
-import { groupBy } from "../../../core/history/group.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { CLIENTS } from "../../../core/plan/regions.ts";
-import { covers, type Keys } from "../../../protocols/wire/etcd/keys.ts";
+import { covers } from "../../../protocols/wire/etcd/keys.ts";
 import { type Change, isRead, type Read, type Recorded } from "../../../protocols/wire/etcd/store.ts";
 import { notReceived, startOf, type Watch, watchesIn } from "../../../protocols/wire/etcd/watches.ts";
 import { counted, lasting } from "../../html/format.ts";
 import type { Diagnosis, Period } from "../background.ts";
 import { IN_FLIGHT } from "../calls.ts";
-import type { Focus } from "../focus.ts";
 import type { Difference, Staleness } from "./difference.ts";
 import { keysText } from "./texts.ts";
 import {
@@ -22,7 +20,7 @@ import {
   type Thread,
   type Told,
 } from "./thread.ts";
-import { type Watcher, watchersIn } from "./watchers.ts";
+import { watchersIn } from "./watchers.ts";
 
 const MOST_EVENTS = 2;
 /** A lock may open a watch for each request. Those of a cache are among the first or the last of a run. */
@@ -60,14 +58,13 @@ export function watchThreads(
   ).filter(({ watches }) => watches.every(({ request: { from } }) => from !== CLIENTS && isFollowed(from)));
   const settled = changes.filter(({ time }) => time + IN_FLIGHT < until);
   const followed = watchers.toSpliced(MOST_THREADS / 2, watchers.length - MOST_THREADS);
-  return followed.map(({ watches, isMixed, isOthers }) => {
+  return followed.map(({ watches, isOthers }) => {
     const { request, asked } = watches[0] as Watch;
     const started = startedAt(focus, request.from, until);
     // What an earlier process missed is in no copy.
     const last = watches.at(-1) as Watch;
     const isAlive = last.request.sent > started;
-    const difference =
-      isAlive && !isSpare(asked.keys, isOthers, focus) ? differenceOn(request.from) : undefined;
+    const difference = isAlive ? differenceOn(request.from) : undefined;
     const reads = loadsOf(watches, source).filter(({ request }) => !isOthers(request));
     const loads = difference ? withoutVain(reads, last, settled, difference) : reads;
     const { all, lasting } = missedBy(watches, loads, settled);
@@ -103,26 +100,9 @@ export function watchThreads(
       diagnosis: diagnosisOf(facts, until),
       // A watch without a known end may have been cancelled unseen by a part of the program that is done.
       evidence: 2 * (blamed?.keys ?? 0) + Number(!isLasting || Boolean(facts.skipping ?? last.end)),
-      blamed: blamed?.keys,
-      openings: watches.map((watch) => watch.request),
-      isMixed,
       rows: () => (isTroubled ? troubleRows(facts, source) : eventRows(facts, source)),
     };
   });
-}
-
-/** Whether a new replica does without this watcher of the keys, as one that does not lead may. */
-function isSpare(keys: Keys, isOthers: Watcher["isOthers"], { calls, compared, incident }: Focus): boolean {
-  const { outages } = incident.scene;
-  const requests = calls
-    .map(({ request }) => request as Recorded)
-    .filter(
-      ({ fields, site }) => site && fields?.type === "watch" && keysText(fields.keys) === keysText(keys),
-    )
-    .filter(({ from, sent }) =>
-      outages.some((each) => each.node === from && each.from >= compared && each.from < sent),
-    );
-  return [...groupBy(requests, ({ from }) => from).values()].some((own) => own.every(isOthers));
 }
 
 /** The reads since the `last` watch began served something else, if the result lacks a write that they found. */
@@ -354,7 +334,7 @@ function openingRows(watch: Watch, all: readonly Watch[], source: Source): Told[
   return [watchRow({ ...opener, events: since.flatMap(({ events }) => events) }, source)];
 }
 
-export function watchRow(watch: Watch, source: Source): Told {
+function watchRow(watch: Watch, source: Source): Told {
   const { request, createdAt, events } = watch;
   const last = events.at(-1);
   const state =
@@ -370,7 +350,7 @@ export function watchRow(watch: Watch, source: Source): Told {
   return { ...row, order: request.sent, text: row.text + source.memberOf(request), outcome: state };
 }
 
-export function endRows(watch: Watch, isLast: boolean, { focus }: Source): Told[] {
+function endRows(watch: Watch, isLast: boolean, { focus }: Source): Told[] {
   const { end, request, asked, events } = watch;
   if (end === undefined) return [];
   const needed = events.length > 0 ? Number(events.at(-1)?.revision) + 1 : startOf(watch);

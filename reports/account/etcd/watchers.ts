@@ -5,13 +5,10 @@
 import { groupBy } from "../../../core/history/group.ts";
 import type { Recorded } from "../../../protocols/wire/etcd/store.ts";
 import type { Watch } from "../../../protocols/wire/etcd/watches.ts";
-import { IN_FLIGHT } from "../calls.ts";
 import { keysText } from "./texts.ts";
 
 export interface Watcher {
   readonly watches: readonly Watch[];
-  /** Whether they are those of several watchers that nothing tells apart. */
-  readonly isMixed: boolean;
   /** Whether another watcher of the same keys made this call. */
   isOthers(request: Recorded): boolean;
 }
@@ -66,25 +63,10 @@ function isOpenAt({ request, events, end }: Watch, { sent, connection }: Recorde
   return heard > sent || (end === undefined && request.connection === connection);
 }
 
-/** Whether one went on after the next was opened, or both were opened at once. */
-function isMixed(watches: readonly Watch[]): boolean {
-  return watches.slice(1).some((next, i) => {
-    const older = watches[i] as Watch;
-    const { request, events, end } = older;
-    if (end?.by === "watcher") return false;
-    const heard = end?.by === "store" ? end.time : (events.at(-1)?.time ?? 0);
-    const isTogether = streamOf(older) === streamOf(next) && next.request.sent < request.sent + IN_FLIGHT;
-    return (
-      heard > next.request.sent + IN_FLIGHT || (isTogether && (end?.time ?? Infinity) > next.request.sent)
-    );
-  });
-}
-
 function split(chains: ReadonlyMap<Watch, string>, rivals: ReadonlySet<string>): Watcher[] {
   const all = [...groupBy([...chains], ([, chain]) => (rivals.has(chain) ? chain : ""))].map(
     ([name, own]): Watcher => ({
       watches: own.map(([watch]) => watch),
-      isMixed: isMixed(own.map(([watch]) => watch)),
       isOthers: (request) => chainOf(request) !== name && rivals.has(chainOf(request)),
     }),
   );
