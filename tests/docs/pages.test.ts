@@ -22,6 +22,11 @@ describe.each([...pages, ...readmes])("%s", (page) => {
       expect(linksOf(root, page).filter(({ file }) => !isPackaged(file))).toEqual([]);
     });
 
+  if (page.startsWith("docs/") && !page.startsWith("docs/reference/api"))
+    it("has at most 1,500 words beside its generated parts", () => {
+      expect(text.replace(/<!--[a-z].*?<!--\/-->/gs, "").split(/\s+/).length).toBeLessThanOrEqual(1_500);
+    });
+
   it("names only files that exist", () => {
     const missing = [...text.matchAll(new RegExp(`\`((?:docs|${FOLDERS.join("|")})/[\\w./-]*)\``, "g"))]
       .map(([, path]) => path as string)
