@@ -1,7 +1,7 @@
 /** The calls on files that show a snapshot or a truncated log, for a store that declares no such events. */
 
-export const SNAPSHOT_FILE = "snapshot-file";
-export const TRUNCATED_FILE = "log-file-truncated";
+const SNAPSHOT_FILE = "snapshot-file";
+const TRUNCATED_FILE = "log-file-truncated";
 /** An `open` is reported only if it creates its file. */
 const CALLS: readonly string[] = ["open", "create", "rename", "truncate"];
 

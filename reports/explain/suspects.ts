@@ -258,7 +258,7 @@ function faultStep(
   return { text: `${text}${rest}.`, marks: spans.map((fault) => ({ fault })), time: span.from, rank };
 }
 
-export function isNeeded(incident: Incident<Recording>, fault: string): boolean {
+function isNeeded(incident: Incident<Recording>, fault: string): boolean {
   return causeOf(incident)?.faults.some((each) => each.fault === fault && each.isNeeded) === true;
 }
 
