@@ -4,7 +4,9 @@ import { fragileMajority, outage, slowRecovery, standstill } from "./availabilit
 import { blindRetry, pausedHolder } from "./counter.ts";
 import { lockNeverReleased, lockOutlived } from "./lock.ts";
 import type { Narrative, Narrator } from "./narrative.ts";
-import { cachedRead } from "./reads.ts";
+import { neverRedelivered } from "./queue.ts";
+import { cachedRead, mixedBackup, mixedConfiguration } from "./reads.ts";
+import { lingeringEntry, vanishedEntry } from "./registry.ts";
 import { appliedTwice } from "./repetition.ts";
 import { interleaving } from "./statements.ts";
 import { lateWatch, skippedEvent, staleMirror } from "./watch.ts";
@@ -13,6 +15,7 @@ import { lateWatch, skippedEvent, staleMirror } from "./watch.ts";
 const NARRATORS = new Map<string, readonly Narrator[]>([
   ["availability: long outage", [outage]],
   ["availability: slow recovery", [slowRecovery]],
+  ["config: mixed configuration", [mixedConfiguration]],
   ["counter: impossible sum", [blindRetry]],
   ["counter: value above the bounds", [blindRetry]],
   ["counter: value below the bounds", [pausedHolder]],
@@ -23,8 +26,12 @@ const NARRATORS = new Map<string, readonly Narrator[]>([
   ["minority: no failover", [fragileMajority]],
   ["mutual-exclusion: lost update under lock", [lockOutlived]],
   ["mutual-exclusion: write behind the fence", [lockOutlived]],
-  ["revisions: lost write", [staleMirror]],
-  ["revisions: stale value", [staleMirror]],
+  ["redelivery: lost element", [neverRedelivered]],
+  ["registry: lingering entry", [lingeringEntry]],
+  ["registry: vanished entry", [vanishedEntry]],
+  ["revisions: lost write", [staleMirror, mixedBackup]],
+  ["revisions: read from the future", [mixedBackup]],
+  ["revisions: stale value", [staleMirror, mixedBackup]],
   ["watch: missed delete at a compaction", [skippedEvent]],
   ["watch: missed event", [skippedEvent]],
   ["znode-watch: missed notification", [lateWatch]],

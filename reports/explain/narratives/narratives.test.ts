@@ -1,10 +1,12 @@
 import { describe, expect, it } from "vitest";
-import type { Facts } from "../../../core/checker.ts";
+import { redeliveryChecker } from "../../../checkers/collections/redelivery.ts";
+import { Budget, type Facts } from "../../../core/checker.ts";
 import type { Fields } from "../../../core/history/fault-spans.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import { event } from "../../testdata/trace.ts";
+import { definitionOf } from "../guarantees.ts";
 import { eventsIn } from "../row.ts";
-import { type Story, storyOf } from "../story.ts";
+import { type Story, storyOf, storyOfHistory } from "../story.ts";
 
 type Notes = readonly (readonly [seconds: number, note: Fields])[];
 
@@ -166,4 +168,24 @@ it("calls a slow recovery no retry storm without messages that show one", () => 
     found("availability", "slow recovery", facts, "8s 0 invoke read null\n9s 0 info read null ! timeout")
       .title,
   ).toBe("Slow recovery");
+});
+
+it("says that the consumer of a lost element left without an ack", () => {
+  const history = parseHistory(
+    `1s 0 invoke enqueue 1
+     1s 0 ok enqueue null
+     2s 1 invoke dequeue null
+     2s 1 ok dequeue 1
+     3s 1 invoke abandon null
+     3s 1 ok abandon null
+     9s 2 invoke dequeue null
+     9s 2 ok dequeue null`,
+  );
+  const verdict = redeliveryChecker({ within: 1e9, confirmsAcks: false }).check(
+    history as never,
+    new Budget(1e6),
+  );
+  const story = storyOfHistory(history, [verdict]);
+  expect(story?.steps[1]?.text).toBe("Client 1 dequeues 1, and disconnects without an ack.");
+  expect(definitionOf(verdict.anomalies[0].guarantee)).toContain("delivered again");
 });

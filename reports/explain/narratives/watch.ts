@@ -159,7 +159,7 @@ function breakersOf(
 }
 
 /** `proof` made the change or, if no write was acknowledged with it, saw it. */
-function changeStep(proof: Operation, key: Json, revision: number): Row {
+export function changeStep(proof: Operation, key: Json, revision: number): Row {
   const { f, process } = proof;
   const verb = f === "delete" ? "deletes" : f === "put" ? "writes" : f === "txn" ? "changes" : undefined;
   return operationStep(
