@@ -49,7 +49,7 @@ export interface TracedCommand {
   printedAt?: number;
   /** Whether it has drawn enough random bytes for a key. */
   isRandom?: boolean;
-  /** The files that a random command has left, by their paths. Undefined if they are too large to be kept. */
+  /** The files that a random command has left, by their paths. Undefined if they are too large to be kept, or include a link. */
   results?: ReadonlyMap<string, LeftFile> | undefined;
   /** Undefined while it runs, and negative if a signal has ended it. */
   code?: number;
@@ -65,11 +65,9 @@ export interface TracedCommand {
   readonly calls: Set<TracedCommand>;
 }
 
-/** The bytes of a symbolic link are its target. */
 interface LeftFile {
   readonly bytes: Buffer;
   readonly mode: number;
-  readonly isLink: boolean;
 }
 
 /** A file that the shell has opened for a redirection, such as that of a here-document. */
@@ -92,8 +90,8 @@ const TRANSPARENT = /^((ba|da|k|z)?sh|env|nohup|setsid|stdbuf|nice|xargs|timeout
 const CHANGING = /^(creat|rmdir|unlink|link|rename|truncate|f?chmod)(at2?)?$/;
 const VOLATILE = /^$|^\/(dev|proc|sys)(\/|$)/;
 const [AF_UNIX, MOST_BYTES] = [1, 256 * 1024];
-/** The most that is kept of a redirection, or of the files of a command. */
-const MOST_FILE_BYTES = 64 * 1024 * 1024;
+/** The most that is kept of a redirection, or of the files of a command. An argument of a command can hold that too. */
+const MOST_FILE_BYTES = 64 * 1024;
 /** The C library draws fewer random bytes than this in every process. */
 const SHORTEST_KEY = 16;
 const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
@@ -312,12 +310,12 @@ export class ScriptTrace implements CallWatcher {
     for (const path of writes) {
       const file = this.#root + resolved(this.#root, path, false);
       const stats = statOf(file);
-      const isLink = stats?.isSymbolicLink() === true;
-      if (stats === undefined || !(stats.isFile() || isLink)) continue;
-      const bytes = isLink ? fs.readlinkSync(file, "buffer") : smallFile(file, room);
+      if (stats?.isSymbolicLink()) return undefined;
+      if (!stats?.isFile()) continue;
+      const bytes = smallFile(file, room);
       if (bytes === undefined) return undefined;
       room -= bytes.length;
-      results.set(path, { bytes, mode: stats.mode & 0o777, isLink });
+      results.set(path, { bytes, mode: stats.mode & 0o777 });
     }
     return results;
   }

@@ -18,7 +18,6 @@ import { numbersOf } from "./ports.ts";
 import { type Expressions, sourceOf } from "./program-source.ts";
 import { candidatesIn } from "./requests.ts";
 import { requireNoOldData } from "./script.ts";
-import { isCopyName } from "./script-secrets.ts";
 import { skeletonFor } from "./skeleton.ts";
 import { columnsOf, systemNameIn, type Trial, tryCluster } from "./trial.ts";
 
@@ -95,10 +94,7 @@ export async function replicatedStore(
     ...(protocol ? [["protocol", "the nodes' messages were read as Raft's"] as const] : []),
     ...(trial.raft === "unreadable" ? [["unsure", UNREADABLE_RAFT] as const] : []),
   ];
-  const files = new Map([
-    ["faultline.config.mjs", config(name, cluster, client, ports, trial, protocol)],
-    ...copiesIn(cluster),
-  ]);
+  const files = new Map([["faultline.config.mjs", config(name, cluster, client, ports, trial, protocol)]]);
   // The next init then needs no answers.
   if (cluster.isTyped && trial.failure !== undefined && !existsSync(join(tree.root, "Procfile")))
     files.set("Procfile", nodes.map(({ text }, i) => `n${i + 1}: ${text}\n`).join(""));
@@ -111,13 +107,6 @@ export async function replicatedStore(
     isUndeclared: INSTALLING.test(textOf(/Dockerfile[^/]*$/i)),
     toolchain: toolchainOf(tree, cluster),
   };
-}
-
-/** The large generated files, which lie beside the definition. */
-function copiesIn({ nodes }: FoundCluster): [string, string][] {
-  return nodes
-    .flatMap(({ program }) => Object.entries(program?.files ?? {}))
-    .filter(([name]) => isCopyName(name));
 }
 
 /** Containers need an image, or else nodes that are Node programs, since only those are told their peers' addresses there. */
@@ -271,11 +260,7 @@ function config(
     ...(isUnfinished ? ["UsageError"] : []),
   ];
   return [
-    [
-      ...(copiesIn(cluster).length > 0 ? ['import { readFileSync } from "node:fs";'] : []),
-      ...(client.imports ?? []),
-      `import { ${imported.join(", ")} } from "faultline";`,
-    ].join("\n"),
+    [...(client.imports ?? []), `import { ${imported.join(", ")} } from "faultline";`].join("\n"),
     ...(isUnfinished ? [FILL_IN] : []),
     ...(isStartable ? [] : [UNKNOWN_NODES]),
     ...(read.length > 0

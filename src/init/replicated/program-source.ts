@@ -1,7 +1,6 @@
 /** Writes the program of a node as JavaScript. */
 import type { Program } from "../../../cluster/services/program.ts";
 import { type Field, fieldOf, joined, literal, objectOf } from "../application/source.ts";
-import { isCopyName } from "./script-secrets.ts";
 import { patternOf } from "./script-substitution.ts";
 
 /** The expressions that stand for texts of this machine, such as the project's path, by those texts. */
@@ -42,15 +41,10 @@ export function sourceOf(program: Program, expressions: Expressions, inherited?:
       : `${open}\n${items.map((item) => `      ${item},\n`).join("")}    ${close}`;
   const textsIn = (object: NonNullable<Program["env"]>): Field[] =>
     Object.entries(object).map(([name, value]) => [name, text(value)]);
-  const filesIn = (object: NonNullable<Program["files"]>): Field[] =>
-    Object.entries(object).map(([name, value]) => [
-      name,
-      isCopyName(name) ? `readFileSync(new URL(${literal(name)}, import.meta.url), "utf8")` : text(value),
-    ]);
   const variables = [...(inherited ? [`...${inherited}`] : []), ...textsIn(env).map(fieldOf)];
   const fields = Object.entries({
     hides: hides.length > 0 && line(hides),
-    files: Object.keys(files).length > 0 && list("{", filesIn(files).map(fieldOf), "}"),
+    files: Object.keys(files).length > 0 && list("{", textsIn(files).map(fieldOf), "}"),
     init: init.length > 0 && list("[", init.map(line), "]"),
     command: line(command),
     daemonizes: daemonizes && "true",

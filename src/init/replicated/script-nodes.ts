@@ -9,7 +9,7 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { Note } from "../application/server.ts";
 import { type FoundCluster, stemOf } from "./commands.ts";
 import { addedTo, changesOf, commandOf, type Event, homesOf, removedBy, uses } from "./script-events.ts";
-import { copiesOf, copyNamed, isSmall, MOST_INLINE, notesOnCopies } from "./script-secrets.ts";
+import { copiesOf, notesOnCopies } from "./script-secrets.ts";
 import { isTaken, pipelineTo, ScriptValues } from "./script-values.ts";
 
 const ONLY_AT_BOOT: Note = [
@@ -22,11 +22,11 @@ const SHELL_REQUESTS: Note = [
 ];
 
 /** `root` is the folder in which the script has run, and `source` is the text of the project's scripts. */
-export async function nodesIn(
+export function nodesIn(
   trace: ScriptTrace,
   root: string,
   source: string,
-): Promise<Required<Pick<FoundCluster, "nodes" | "notes" | "gaps">>> {
+): Required<Pick<FoundCluster, "nodes" | "notes" | "gaps">> {
   const servers = serversAmong(trace.commands);
   const texts = servers.map(({ words }) => shellLine([...words]));
   const taken = trace.commands.filter((command) => isTaken(command, trace.events)).flatMap(pipelineTo);
@@ -94,12 +94,9 @@ export async function nodesIn(
   const generators = steps.filter(
     (step) => step.isRandom && kept.includes(step) && !requests.includes(step) && isShared(step, owns),
   );
-  // A large result is copied only if it is known to be shared, since the data folder of each server is large too.
-  const copied = generators.filter(
-    (step) => step.results && !late.has(step) && (isSmall(step) || isShared(step, needs)),
-  );
+  const copied = generators.filter((step) => step.results && !late.has(step));
   const uncopied = generators.filter((step) => !copied.includes(step) && isShared(step, needs));
-  const nodes = await Array.fromAsync(servers, async (server, i) => {
+  const nodes = servers.map((server, i) => {
     const own = new Set(owns[i]);
     const called = requests.filter((request) => own.has(request)).flatMap(({ calls }) => [...calls]);
     const awaited = servers.findLastIndex(
@@ -107,10 +104,10 @@ export async function nodesIn(
     );
     const early = removals.filter((removal) => position(removal) < position(server));
     const env = Object.fromEntries(addedTo(trace.env ?? {}, server.env));
-    const all: Event[] = [];
-    for (const event of events.filter((each) => own.has(each) || early.includes(each as TracedCommand)))
-      all.push(
-        ...("words" in event && copied.includes(event) ? await copiesOf(event, server, root) : [event]),
+    const all = events
+      .filter((each) => own.has(each) || early.includes(each as TracedCommand))
+      .flatMap((event) =>
+        "words" in event && copied.includes(event) ? copiesOf(event, server, root) : event,
       );
     const program: Program = {
       ...preparationOf(all, server, root),
@@ -214,23 +211,10 @@ function preparationOf(
   for (const event of events) {
     if ("path" in event) {
       const { path, offset, text = "", isBase64 } = event;
-      const isLarge = Buffer.byteLength(text) > MOST_INLINE;
-      if (offset === 0 && !isBase64 && !isLarge && isInside(root, path) && !isTouched(path))
-        files.set(shown(path), text);
+      if (offset === 0 && !isBase64 && isInside(root, path) && !isTouched(path)) files.set(shown(path), text);
       else {
         const sink = `${offset > 0 ? ">>" : ">"}"$0"`;
-        if (isLarge) {
-          const base64 = isBase64 ? text : Buffer.from(text).toString("base64");
-          files.set(copyNamed(base64), base64);
-          init.push(["sh", "-c", `base64 -d "$1" ${sink}`, shown(path), copyNamed(base64)]);
-        } else
-          init.push([
-            "sh",
-            "-c",
-            `printf %s "$1" ${isBase64 ? "| base64 -d " : ""}${sink}`,
-            shown(path),
-            text,
-          ]);
+        init.push(["sh", "-c", `printf %s "$1" ${isBase64 ? "| base64 -d " : ""}${sink}`, shown(path), text]);
         replayed.push(event);
       }
     } else if (basename(event.words[0] ?? "") === "rm") {

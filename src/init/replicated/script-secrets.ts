@@ -1,84 +1,31 @@
 /** Gives all nodes the same copy of what a start script generates once for its cluster, such as a certificate authority. */
-import { join, relative } from "node:path";
-import { buffer } from "node:stream/consumers";
-import { gzipSync } from "node:zlib";
+import { relative } from "node:path";
 import { join as shellLine } from "shlex";
-import tar from "tar-stream";
-import { digestOf } from "../../../cluster/digest.ts";
 import { isInside } from "../../../cluster/services/start/project.ts";
 import { contentOf, type TracedCommand } from "../../../cluster/simulator/linux/script-trace.ts";
 import type { Note } from "../application/server.ts";
 import type { Event } from "./script-events.ts";
 
-/** The most that the text of a definition gets of a file, or of the files of one command. An argument can hold that too. */
-export const MOST_INLINE = 64 * 1024;
 const MOST_NAMED = 8;
-/** The archive of a copy must not depend on when it was made. */
-const DATE = new Date("2020-01-01");
-
-/** The name of a file in the project that holds a larger copy, in Base64. */
-export function copyNamed(base64: string): string {
-  return `faultline.copy-${digestOf(base64, 8)}.base64`;
-}
-
-export function isCopyName(path: string): boolean {
-  return /^faultline\.copy-[\w-]+\.base64$/.test(path);
-}
-
-/** Whether the files of a random command fit into the text of a definition. */
-export function isSmall({ results }: TracedCommand): boolean {
-  const files = [...(results?.values() ?? [])];
-  return (
-    !files.some(({ isLink }) => isLink) &&
-    files.reduce((sum, { bytes }) => sum + bytes.length, 0) <= MOST_INLINE
-  );
-}
 
 /** The events that leave the same files as `generator` has, on the machine of `server`. */
-export async function copiesOf(
-  generator: TracedCommand,
-  server: TracedCommand,
-  root: string,
-): Promise<Event[]> {
+export function copiesOf(generator: TracedCommand, server: TracedCommand, root: string): Event[] {
   const { knownAt, results = [] } = generator;
-  const step = (...words: string[]): TracedCommand => ({
-    ...generator,
-    words,
-    env: server.env,
-    cwd: root,
-    input: "",
-    reads: new Set(),
-    folders: new Set(),
-  });
-  const folders = { ...generator, words: ["mkdir"] };
-  if (!isSmall(generator)) {
-    const archive = {
-      path: join(root, ".copy.tgz"),
-      offset: 0,
-      knownAt,
-      ...contentOf(await archiveOf(generator, root)),
+  const files = [...results].flatMap(([path, { bytes, mode }]): Event[] => {
+    const chmod: TracedCommand = {
+      ...generator,
+      words: ["chmod", mode.toString(8), shown(path, root)],
+      env: server.env,
+      cwd: root,
+      input: "",
+      reads: new Set(),
+      writes: new Set([path]),
+      folders: new Set(),
     };
-    return [folders, archive, step("sh", "-c", 'tar -xzpPf "$0" && rm "$0"', ".copy.tgz")];
-  }
-  const files = [...results].flatMap(([path, { bytes, mode }]): Event[] => [
-    { path, offset: 0, knownAt, ...contentOf(bytes) },
     // Some servers refuse a key that others may read.
-    ...(mode === 0o644
-      ? []
-      : [{ ...step("chmod", mode.toString(8), shown(path, root)), writes: new Set([path]) }]),
-  ]);
-  return [folders, ...files];
-}
-
-async function archiveOf({ results }: TracedCommand, root: string): Promise<Buffer> {
-  const pack = tar.pack();
-  for (const [path, { bytes, mode, isLink }] of results ?? []) {
-    const header = { name: shown(path, root), mode, mtime: DATE };
-    if (isLink) pack.entry({ ...header, type: "symlink", linkname: bytes.toString() });
-    else pack.entry(header, bytes);
-  }
-  pack.finalize();
-  return gzipSync(await buffer(pack));
+    return [{ path, offset: 0, knownAt, ...contentOf(bytes) }, ...(mode === 0o644 ? [] : [chmod])];
+  });
+  return [{ ...generator, words: ["mkdir"] }, ...files];
 }
 
 /** `uncopied` are the random commands whose results the nodes share, but that each node has to repeat. */

@@ -193,7 +193,7 @@ async function clusterOfScript(
   const source = [script.text, ...tree.files.filter((file) => file.endsWith(".sh")).map(tree.text)].join(
     "\n",
   );
-  const { nodes, notes, gaps } = await nodesIn(trace, tree.root, source);
+  const { nodes, notes, gaps } = nodesIn(trace, tree.root, source);
   const played = tree.files.filter((file) => file.endsWith(".sh") && trace.loaded.has(join(tree.root, file)));
   const branches = notesOnBranches([script.text, ...played.map(tree.text)].join("\n"), trace.commands);
   const ending = status === 0 ? "" : `, and exited with ${status}`;

@@ -1,6 +1,6 @@
 /** What `init` makes of start scripts and Procfiles whose servers are installed on the PATH. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are shell scripts
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { CommandLine } from "../../cli/testing/command-line.ts";
@@ -267,15 +267,10 @@ for i in 1 2; do
   perl -e '-s $_ == 300000 && open F, $_ or die for splice @ARGV, 0, 2; exec @ARGV' link redirected respd 700$i
 done`,
 });
-it("keeps large generated files beside the definition, and gives them to all nodes", async () => {
-  expect(await bulky.run("init store")).not.toMatch(/does not run yet|generates its own/);
-  expect(bulky.config()).not.toContain("urandom");
-  const copies = readdirSync(bulky.home).filter((name) => name.startsWith("faultline.copy-"));
-  expect(copies).toHaveLength(2);
-  for (const name of copies) expect(bulky.config().split(`new URL("${name}"`)).toHaveLength(3);
-  const filled = bulky.config().replace(/fillIn\("\w+"\), \/\/ FILL IN.*as in: (.*)/g, "$1,");
-  write(bulky.home, { "filled.mjs": filled });
-  expect(await bulky.run(`${CALM} --config filled.mjs`, 1)).toMatch(/^INVALID/m);
+it("names the generated files that are too large for a definition", async () => {
+  const output = await bulky.run("init store");
+  expect(output).toMatch(/To do:.*each node generates its own/s);
+  expect(output).toMatch(/writes redirected, which is too large/);
 });
 
 const SERVERS = "respd 7001; respd 7002";
