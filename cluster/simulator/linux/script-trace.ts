@@ -107,13 +107,11 @@ export class ScriptTrace implements CallWatcher {
   readonly tested = new Set<string>();
   /** The files and folders that any process has opened to read what they hold, and the programs that have run. */
   readonly loaded = new Set<string>();
-  /** The paths that any process has asked about before the run changed them, whether or not they exist. */
-  readonly consulted = new Set<string>();
-  /** The paths that any process has made or written. */
-  readonly changed = new Set<string>();
   /** Whether a shell has itself connected to a port, as in `>/dev/tcp/HOST/PORT`, and has then sent or read data. */
   hasShellRequests = false;
   readonly #project: string;
+  /** The paths that any process has made or written. */
+  readonly #changed = new Set<string>();
   /** A process without a command is one of the script's shells. */
   readonly #commands = new Map<Process, TracedCommand | undefined>();
   readonly #inputs = new Map<TracedCommand, unknown>();
@@ -334,24 +332,21 @@ export class ScriptTrace implements CallWatcher {
     if (VOLATILE.test(path) || (isInside(cache, path) && !isInside(cache, this.#project))) return undefined;
     const flags = isOpening ? argument(width) : 0;
     const isLoading = isOpening && !(flags & (O_WRONLY | O_TRUNC));
-    const isTesting = /stat|access/.test(call);
     // What `mkdir -p` finds makes no difference to the script.
     const isIndifferent =
       command?.words[0] === "mkdir" && command.words.some((word) => /^-\w*p|^--p/.test(word));
     if (isLoading && !isIndifferent) this.loaded.add(path);
-    if ((isLoading || isTesting || call.startsWith("mkdir")) && !isIndifferent && !this.changed.has(path))
-      this.consulted.add(path);
     if (command === undefined) {
-      if (isTesting) this.tested.add(path);
+      if (/stat|access/.test(call)) this.tested.add(path);
       if (flags & O_CREAT) return this.#redirection(path, flags);
-      const isWritten = isLoading && this.changed.has(path) && statOf(this.#root + path)?.isFile();
+      const isWritten = isLoading && this.#changed.has(path) && statOf(this.#root + path)?.isFile();
       return isWritten ? () => this.#shellReads(thread, path) : undefined;
     }
     this.#reads(command, path);
     if (call.startsWith("mkdir")) {
       const record = (): void => {
         command.folders.add(path);
-        this.changed.add(path);
+        this.#changed.add(path);
       };
       // A folder that is left from a start by hand is missing in a fresh checkout.
       if (isIndifferent && isInside(this.#project, dirname(path))) record();
@@ -371,13 +366,13 @@ export class ScriptTrace implements CallWatcher {
     return () => {
       this.events.push(text);
       this.#unread.set(path, text);
-      this.changed.add(path);
+      this.#changed.add(path);
     };
   }
 
   #writes(command: TracedCommand, path: string): void {
     command.writes.add(path);
-    this.changed.add(path);
+    this.#changed.add(path);
   }
 
   #reads(command: TracedCommand, path: string): void {

@@ -59,7 +59,7 @@ export async function replicatedStore(
     ? await tryCluster(name, cluster, candidatesIn(documents, code), proto)
     : { ports: [] };
   // The project has been built by now.
-  const onOldData = await requireNoOldData(tree, cluster, announce);
+  const onOldData = await requireNoOldData(tree, cluster);
   const configOf = (client: Client, ports: readonly number[]): string =>
     config(name, { ...cluster, build: undefined }, client, ports, trial);
   const protocol =

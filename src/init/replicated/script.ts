@@ -13,7 +13,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import type { Note } from "../application/server.ts";
 import type { Tree } from "../application/tree.ts";
 import { FEWEST_NODES, type FoundCluster, groups, stemOf } from "./commands.ts";
-import { namedPaths, oldDataError, unknownFilesIn } from "./old-data.ts";
+import { namedPaths, oldDataIn, unknownFilesIn } from "./old-data.ts";
 import { procfileAsScript } from "./procfile.ts";
 import { notesOnBranches } from "./script-branches.ts";
 import { nodesIn } from "./script-nodes.ts";
@@ -115,12 +115,12 @@ export async function observedCluster(
       announce(`Running ${script.name} in the simulator, to see which servers it starts.`);
     const cluster = tool
       ? new UsageError(`${script.name} uses ${tool}, which init does not run in the simulator.`)
-      : await clusterOfScript(tree, script, announce);
+      : await clusterOfScript(tree, script);
     if (cluster instanceof UsageError) failure ??= cluster;
     else if (isStore || arePeers(cluster)) {
-      const obstacle = await cluster.oldData();
-      if (obstacle) throw obstacle;
-      return cluster;
+      const found = oldDataIn(cluster.trace, tree.root, script.name);
+      if (found instanceof UsageError) throw found;
+      return { ...cluster, notes: [...(cluster.notes ?? []), ...found] };
     }
   }
   return failure;
@@ -143,12 +143,7 @@ interface ScriptRun {
   readonly failure: UsageError | undefined;
 }
 
-/** The script does not see the paths in `hides`. */
-async function runOf(
-  tree: Tree,
-  { command, settings }: Script,
-  hides: readonly string[] = [],
-): Promise<ScriptRun> {
+async function runOf(tree: Tree, { command, settings }: Script): Promise<ScriptRun> {
   const trace = new ScriptTrace(tree.root);
   let [status, log]: [number, string[]] = [0, []];
   let address = "";
@@ -161,7 +156,6 @@ async function runOf(
       env: { ...settings?.variables },
       exposesLocalhost: true,
       worksIn: "project",
-      hides,
     }),
     async setup(context) {
       await untilQuiet(context, trace);
@@ -181,15 +175,13 @@ async function runOf(
 async function clusterOfScript(
   tree: Tree,
   script: Script,
-  announce: (line: string) => void,
-): Promise<(FoundCluster & { oldData(): Promise<UsageError | undefined> }) | UsageError> {
+): Promise<(FoundCluster & { readonly trace: ScriptTrace }) | UsageError> {
   const { name, settings } = script;
   const lack = lacksSupervisor();
   if (lack !== undefined)
     return new UsageError(`init cannot run ${name} in the simulator: ${withoutRealBackends(lack)}`);
   const { trace, status, log, address, failure } = await runOf(tree, script);
   if (failure) return new UsageError(`${name} cannot be run: ${withoutRealBackends(failure.message)}`);
-  const oldData = (): Promise<UsageError | undefined> => oldDataOf(tree, script, trace, announce);
   const source = [script.text, ...tree.files.filter((file) => file.endsWith(".sh")).map(tree.text)].join(
     "\n",
   );
@@ -201,14 +193,15 @@ async function clusterOfScript(
     log.length === 0 ? ["It printed nothing."] : ["Its output ends:", ...log.map((line) => `  ${line}`)];
   if (nodes.length < 2) {
     // A script may refuse to start over old data.
-    const obstacle = status === 0 ? undefined : await oldData();
-    if (obstacle) return obstacle;
+    const found = status === 0 ? [] : oldDataIn(trace, tree.root, name);
+    if (found instanceof UsageError) return found;
     const count = nodes.length === 0 ? "no server" : "only one server";
     const Failure = nodes.length === 1 && status === 0 ? SingleServer : UsageError;
     return new Failure(
       [
         `in the simulator, ${name} started ${count} with a TCP port${ending}.`,
         ...output,
+        ...found.map(([, text]) => `${text}.`),
         ...(nodes.length === 0
           ? []
           : ["If you mean to test a single server, run faultline init process instead."]),
@@ -224,7 +217,7 @@ async function clusterOfScript(
     // The machine's own address, if the script has looked it up, would lead to the first node alone.
     nodes: JSON.parse(JSON.stringify(nodes).replace(patternOf(address), "127.0.0.1")),
     gaps,
-    oldData,
+    trace,
     build: undefined,
     ...settings,
     scriptPath: trace.env?.PATH ?? "",
@@ -241,20 +234,6 @@ async function clusterOfScript(
   };
 }
 
-function oldDataOf(
-  tree: Tree,
-  script: Script,
-  trace: ScriptTrace,
-  announce: (line: string) => void,
-): Promise<UsageError | undefined> {
-  return oldDataError(trace, tree.root, script.name, async (hides) => {
-    announce(
-      `Running ${script.name} again without ${namedPaths(hides)}, to see whether an earlier start has left data.`,
-    );
-    return (await runOf(tree, script, hides)).trace;
-  });
-}
-
 /**
  * Looks for old data as for a script, if the nodes are plain commands of a project that has been built. Rejects with
  * UsageError if there is some, and returns a note if the commands could not be watched.
@@ -262,7 +241,6 @@ function oldDataOf(
 export async function requireNoOldData(
   tree: Tree,
   { nodes, compose, scriptPath, variables = {} }: FoundCluster,
-  announce: (line: string) => void,
 ): Promise<Note[]> {
   const unknown = compose === undefined && scriptPath === undefined ? unknownFilesIn(tree) : [];
   if (nodes.length === 0 || unknown.length === 0) return [];
@@ -274,9 +252,9 @@ export async function requireNoOldData(
   const script = { name: "the start commands", text, command: ["sh", "-c", text], settings: { variables } };
   const run =
     lacksSupervisor() === undefined && !NEEDS_HOST.test(text) ? await runOf(tree, script) : undefined;
-  const obstacle = run && (await oldDataOf(tree, script, run.trace, announce));
-  if (obstacle) throw obstacle;
-  if (run?.trace.commands.some(({ ports }) => ports.size > 0)) return [];
+  const found = run ? oldDataIn(run.trace, tree.root, script.name) : [];
+  if (found instanceof UsageError) throw found;
+  if (run?.trace.commands.some(({ ports }) => ports.size > 0)) return found;
   const doubt = `the nodes start with the project's files, such as ${namedPaths(unknown)}. If an earlier start has left data among them, move that data out of the project`;
   return [["unsure", doubt]];
 }

@@ -274,19 +274,22 @@ it("names the generated files that are too large for a definition", async () => 
 });
 
 const SERVERS = "respd 7001; respd 7002";
-const LEFT_OVER = [
-  ["data", { "data/": "" }, "[ -d data ] || { mkdir data; touch data/first; }"],
-  ["db", { "db/": "" }, "mkdir db && touch db/first"],
-  ["db/mark", { "db/mark": "x" }, 'mkdir -p db; [ -n "$(ls db)" ] || touch db/mark'],
-  // The script ends early if the file that it only tests for is hidden too.
-  ["done", { done: "yes\n", VERSION: "1" }, "[ -f VERSION ] || exit 1; [ -f done ] || echo yes >done"],
-];
-for (const [name, files, script] of LEFT_OVER) {
-  const project = projectWith({ ...files, "start.sh": `${script}; ${SERVERS}` });
-  it(`takes ${name} for old data after ${script}`, async () => {
-    expect(await project.run("init store", 254)).toContain(`an earlier start: ${name}.`);
-  });
-}
+const marked = projectWith({
+  "data/": "",
+  done: "",
+  "start.sh": `[ -d data ] || mkdir data; [ -f done ] || touch done; ${SERVERS}`,
+});
+it("names the untracked paths whose presence has made a script skip steps", async () => {
+  expect(await marked.run("init store")).toMatch(/Unsure:.*found data, done, which Git does not track/s);
+});
+
+const scanning = projectWith({
+  "db/1": "x",
+  "start.sh": `respd 7001; perl -e 'for (<db/*>) { open F, $_ } open F, ">db/2"; exec @ARGV' respd 7002`,
+});
+it("takes what a server reads in its own folder for old data", async () => {
+  expect(await scanning.run("init store", 254)).toContain("an earlier start: db/1.");
+});
 
 const fed = projectWith({
   "start.sh": `[ -f VERSION ] && [ -d conf ] || exit 1; mkdir -p logs; cd logs; ${SERVERS}`,
@@ -305,7 +308,7 @@ sleep 1; [ -e .joined ] || idd ask 7001 id`,
   ".joined": "",
 });
 it("refuses the data of an earlier start, which makes a script skip steps", async () => {
-  expect(await used.run("init store", 254)).toContain("an earlier start: id7001, .joined.");
+  expect(await used.run("init store", 254)).toContain("an earlier start: id7001.");
   for (const file of ["id7001", ".joined"]) rmSync(join(used.home, file));
   await used.run("init store");
   expect(used.config()).toMatch(/"touch", "made1".*"ask", "7001"/s);
