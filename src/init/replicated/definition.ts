@@ -149,10 +149,7 @@ async function withoutRoutes(
   trial: Trial,
   configOf: (client: Client, ports: readonly number[]) => string,
 ): Promise<{ client: Client; ports: readonly number[] }> {
-  const offered = grpcClientIn(tree);
-  // Its peers may speak gRPC, and its clients HTTP.
-  const hasHttp = trial.ports.some((own) => numbersOf(own, "HTTP").length > 0);
-  const grpc = offered?.isUnfinished && hasHttp ? undefined : offered;
+  const grpc = grpcClientIn(tree);
   const lists = nodes.map((node, i) => {
     const [open, http] = [numbersOf(trial.ports[i]), numbersOf(trial.ports[i], "HTTP")];
     const fitting = grpc ? open.filter((port) => !http.includes(port)) : open;
@@ -173,7 +170,6 @@ async function withoutRoutes(
       ]),
       ports,
     };
-  if (grpc.isUnfinished) return { client: grpc, ports };
   if (trial.failure !== undefined || nodes.length === 0)
     return { client: noting(["to do", "check the client's write and read, which were not tried"]), ports };
   for (const column of columns)

@@ -4,7 +4,6 @@ import type { Note } from "../application/server.ts";
 import { literal } from "../application/source.ts";
 import type { Tree } from "../application/tree.ts";
 import type { Client } from "./http-client.ts";
-import { NUMBER_IN, TO_FILL_IN } from "./skeleton.ts";
 
 export const GRPC_PACKAGES = ["@grpc/grpc-js", "@grpc/proto-loader"];
 
@@ -30,15 +29,10 @@ const BY_NAMES: Note = [
   "unsure",
   "the client tells a refusal by the names of the reply's fields; compare that with your server",
 ];
-const OF_PEERS = /vote|append|snapshot|heartbeat|replicat|timeout|ping|join|leader|status|member|peer/i;
 
-/**
- * For a method that takes a key and a value, and one that returns the value. Other methods for clients leave two lines
- * to fill in. Undefined if there are none.
- */
+/** For a method that takes a key and a value, and one that returns the value. Undefined if no service has both. */
 export function grpcClientIn(tree: Tree): Client | undefined {
-  const services = servicesIn(tree);
-  for (const service of services) {
+  for (const service of servicesIn(tree)) {
     const keyed = service.methods.filter(({ request }) => named(request, /^key$/i));
     const write = keyed.find(
       ({ name, request }) => /put|set|write/i.test(name) && named(request, /^val(ue)?$/i),
@@ -46,12 +40,6 @@ export function grpcClientIn(tree: Tree): Client | undefined {
     const read = keyed.find(({ name, response }) => /get|read/i.test(name) && named(response, /^val(ue)?$/i));
     const remove = keyed.find(({ name }) => /^(del|delete|remove)(key|value)?$/i.test(name));
     if (write && read) return clientOf(service, write, read, remove);
-  }
-  for (const service of services) {
-    const [first, ...rest] = service.methods.filter(
-      ({ name, request }) => request.length > 0 && !OF_PEERS.test(name),
-    );
-    if (first !== undefined) return unfinishedClientOf(service, [first, ...rest]);
   }
   return undefined;
 }
@@ -154,30 +142,6 @@ function clientOf(service: Service, write: Method, read: Method, remove: Method 
       ],
       BY_NAMES,
     ],
-  };
-}
-
-function unfinishedClientOf(service: Service, methods: readonly [Method, ...Method[]]): Client {
-  const [first] = methods;
-  const namesOf = (fields: readonly Field[]): string => `{ ${fields.map(({ name }) => name).join(", ")} }`;
-  const refusal = refusalOf(first, false);
-  const call = `call(${literal(first.name)}, { ${first.request.map(({ name }) => `${name}: …`).join(", ")} })`;
-  const reply = refusal ? `accepted(await ${call})` : `(await ${call})`;
-  const { imports, helpers, lines } = connected(service, [
-    ...methods.map(
-      ({ name, request, response }) =>
-        `    // ${name} takes ${namesOf(request)}, and replies ${namesOf(response)}.`,
-    ),
-    `    write: fillIn("write"), // FILL IN, and throw at a refusal, as in: async (key, value) => ${reply}`,
-    `    read: fillIn("read"), // FILL IN, as in: async (key) => numberIn(${reply}.…)`,
-  ]);
-  const accepted = `function accepted(reply) {\n  if (${refusal}) throw new Error(JSON.stringify(reply));\n  return reply;\n}`;
-  return {
-    isUnfinished: true,
-    imports,
-    helpers: [...helpers, NUMBER_IN, ...(refusal ? [accepted] : [])],
-    lines,
-    notes: [["client", `${service.name} in ${service.file}`], ...(refusal ? [BY_NAMES] : []), TO_FILL_IN],
   };
 }
 

@@ -5,7 +5,7 @@ import { openPorts } from "./ports.ts";
 
 it.each([
   ["HTTP", "Welcome"],
-  ["MongoDB", "You are trying to access MongoDB over HTTP"],
+  ["plain TCP", "You are trying to access MongoDB over HTTP"],
 ])("takes a port for %s if its page says: %s", async (protocol, page) => {
   const server = createServer((socket) =>
     socket.once("data", () => socket.end(`HTTP/1.0 200 OK\r\n\r\n${page}`)),

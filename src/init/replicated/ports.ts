@@ -1,5 +1,4 @@
 /** The ports that the nodes of a trial have really opened, and the protocol that each speaks. */
-// biome-ignore-all lint/suspicious/noControlCharactersInRegex: the protocols are binary
 import { replies } from "../../../cluster/services/probes.ts";
 import type { Addresses, Listening } from "../../../cluster/simulator/network/addresses.ts";
 import { groupBy } from "../../../core/history/group.ts";
@@ -8,18 +7,14 @@ import { wait } from "../../../core/runtime/wait.ts";
 import type { ClientContext, ServiceContext } from "../../../core/system.ts";
 
 export interface OpenPort extends Listening {
-  readonly protocol: "HTTP" | "TLS" | "RESP" | "gRPC" | "PostgreSQL" | "MongoDB" | "plain TCP";
+  readonly protocol: "HTTP" | "RESP" | "plain TCP";
 }
 
 const GET = "GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
 /** The first whose request gets such a reply names the protocol. None of the requests changes any data. */
 const PROBES: readonly (readonly [OpenPort["protocol"], request: string, reply: RegExp])[] = [
   ["HTTP", GET, /^HTTP\/1\.\d (?!400.*(HTTPS server|HTTPS port)|.*access MongoDB over HTTP)/s],
-  ["MongoDB", GET, /access MongoDB over HTTP/],
-  ["TLS", GET, /^(\x15\x03|HTTP\/)/],
-  ["gRPC", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0", /^\0\0.\x04\0\0\0\0\0/s],
   ["RESP", "*1\r\n$4\r\nPING\r\n", /^(\+PONG|-(NOAUTH|LOADING|MASTERDOWN|DENIED|CLUSTERDOWN))/],
-  ["PostgreSQL", "\0\0\0\x08\x04\xd2\x16\x2f", /^[NS]$/],
 ];
 const PROBE_MS = 1_000;
 const [PAUSE, ROUNDS] = [5 * SECOND, 8];
@@ -46,7 +41,7 @@ export async function openPorts(
   }
   const protocolOf = async (address: string, port: number): Promise<OpenPort["protocol"]> => {
     const target = { ...context, address, port, timeoutMs: PROBE_MS } as ServiceContext;
-    for (const [protocol, request, reply] of isCareful ? PROBES.slice(0, 2) : PROBES) {
+    for (const [protocol, request, reply] of isCareful ? PROBES.slice(0, 1) : PROBES) {
       const probe = replies(Buffer.from(request, "latin1"), reply);
       if (
         await probe(target).then(

@@ -2,7 +2,6 @@ import { describe, expect, it } from "vitest";
 import { folderWith } from "../../../cluster/services/start/testing/folder.ts";
 import { treeAt } from "../application/tree.ts";
 import { deletesFor } from "./deletes.ts";
-import { grpcClientIn } from "./grpc-client.ts";
 import { clusterIn } from "./nodes.ts";
 import { clientsFirst, numbersOf } from "./ports.ts";
 import { candidatesIn, type Request } from "./requests.ts";
@@ -238,26 +237,6 @@ it.each([
   );
   expect(tried).toContain(expected);
   expect(tried.join()).not.toMatch(/members|<value>/);
-});
-
-describe("a gRPC service without methods for keys", () => {
-  const clientFor = (methods: string) =>
-    grpcClientIn(
-      treeAt(
-        folderWith({
-          "a.proto": `service S { rpc RequestVote (In) returns (Out); ${methods} }
-            message In { string command = 1; } message Out { bool success = 1; }`,
-        }),
-      ),
-    );
-  const [serving, internal] = [clientFor("rpc Serve (In) returns (Out);"), clientFor("")];
-
-  it("leaves two lines to fill in, which show its method for clients", () => {
-    const marked = serving?.lines.filter((line) => line.includes("FILL IN"));
-    expect(marked).toEqual(Array(2).fill(expect.stringMatching(/fillIn\(.*call\("Serve", \{ command: /)));
-  });
-
-  it("gets no client if only peers call it", () => expect(internal).toBeUndefined());
 });
 
 it("tries the words with which a server compares the parts of its path", () => {

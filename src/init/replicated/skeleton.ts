@@ -4,10 +4,10 @@ import type { Note } from "../application/server.ts";
 import type { Client } from "./http-client.ts";
 import { described, type OpenPort } from "./ports.ts";
 
-export const NUMBER_IN = `// A read returns the number that was written, or null if the key is missing.
+const NUMBER_IN = `// A read returns the number that was written, or null if the key is missing.
 const numberIn = (value) => ([undefined, null, ""].includes(value) ? null : Number(value));`;
 
-export const TO_FILL_IN: Note = [
+const TO_FILL_IN: Note = [
   "to do",
   "fill in the write and the read: the lines marked FILL IN in the client of faultline.config.mjs",
 ];
@@ -59,14 +59,6 @@ const HTTP: Style = {
   read: "async (key) => numberIn((await http.get(`/kv/${key}`, { results: { 404: null } }))?.value)",
 };
 
-const withDriver = (hint: string, write: string, read: string): Style => ({
-  helpers: [],
-  parameter: "{ address, port }",
-  hint: `${hint} Make this function async, connect here, and add close: () => … to the client.`,
-  write: `(key, value) => ${write}`,
-  read: `async (key) => numberIn(${read})`,
-});
-
 const STYLES: { readonly [protocol in OpenPort["protocol"]]: Style } = {
   HTTP,
   RESP: {
@@ -80,31 +72,11 @@ const STYLES: { readonly [protocol in OpenPort["protocol"]]: Style } = {
     imports: [CONNECT],
     helpers: [EXCHANGE, LINE_IN],
     parameter: "node",
-    hint: "Use exchange, the store's own driver with node.address and node.port, or a client in another language (docs/guides/clients.md).",
+    hint: "Use exchange, the store's own driver with node.address and node.port, or a client in another language (docs/guides/clients.md). For a driver, make this function async, connect here, and add close: () => … to the client.",
     write:
       'async (key, value) => { if ((await exchange(node, `set ${key} ${value}\\n`, lineIn)) !== "OK") throw new Error("refused"); }',
     read: "async (key) => numberIn(await exchange(node, `get ${key}\\n`, lineIn))",
   },
-  gRPC: withDriver(
-    "Use @grpc/grpc-js. If the store's .proto file is in this folder, init writes the calls.",
-    "client.put({ key, value })",
-    "(await client.get({ key })).value",
-  ),
-  PostgreSQL: withDriver(
-    "Use the package pg, and create a table in the system's setup.",
-    'db.query("INSERT INTO kv VALUES ($1, $2) ON CONFLICT (k) DO UPDATE SET v = $2", [key, value])',
-    '(await db.query("SELECT v FROM kv WHERE k = $1", [key])).rows[0]?.v',
-  ),
-  MongoDB: withDriver(
-    "Use the package mongodb, with directConnection: true and retryWrites: false.",
-    'kv.updateOne({ _id: key }, { $set: { value } }, { upsert: true, writeConcern: { w: "majority" } })',
-    '(await kv.findOne({ _id: key }, { readConcern: { level: "linearizable" } }))?.value',
-  ),
-  TLS: withDriver(
-    "Use the store's own driver, or node:tls.",
-    "client.put(key, value)",
-    "await client.get(key)",
-  ),
 };
 
 /** `ports` are those of the first node, and the first of them is the one to which the client connects. */
