@@ -145,17 +145,12 @@ it("finds the route of a served document", async () => {
   expect(workloads[0].openapi).toEqual({ route: "/v1/docs-json" });
 });
 
-it("finds the routes of Next.js, and lets it compile its config", async () => {
-  const { defaults, all } = await guess({
+it("lets Next.js compile its config", async () => {
+  const { defaults } = await guess({
     "package.json": manifest({ start: "next start" }, "next"),
     "next.config.ts": "",
-    "src/app/api/posts/route.ts": "export function GET() {}",
-    "src/app/api/posts/[id]/route.ts": "export function GET() {}",
-    "src/app/api/pay/route.ts": "export function POST() {}",
-    "pages/api/users.js": 'if (req.method === "GET");',
   });
   expect(defaults.addons).toEqual(["@next/swc"]);
-  expect(all.match(/(?<="GET )[^"]+/g)).toEqual(["/api/users", "/api/posts"]);
 });
 
 it.each([

@@ -57,8 +57,6 @@ export interface Server {
   readonly seed?: readonly string[] | undefined;
   /** The route at which it serves its OpenAPI document. */
   readonly document?: string | undefined;
-  /** The paths without parameters that respond to GET. */
-  readonly routes: readonly string[];
   /** What its programs need beyond its own settings. `db` is the export that defines its SQL server. */
   extras?(db: string | undefined): Extras;
   /** The `defaults` of its system. */

@@ -57,18 +57,16 @@ func Serve() {
   v1 := api.Group("/v1")
   v1.GET("/items", list)
   v1.GET("/items/:id", one)
-  r.GET("/metrics", metrics)
+  r.GET("/status", status)
   // r.GET("/old", old)
   r.Run()
 }
-func Users(r *gin.RouterGroup) {
-  r.GET("/me", me)
-}`,
+`,
   });
   expect(toolchain.build).toMatch(/ \.\/cmd\/shop$/);
   expect(Object.keys(services)).toEqual(["db", "app"]);
   expect(env).toEqual({ PG_URL: NODE.services.db.url, PORT: 8080, PGSSLMODE: "disable" });
-  expect(routes).toEqual(["/api/v1/items"]);
+  expect(routes).toEqual(["/status"]);
   expect(all).toMatch(/to do,.*\.\/cmd\/backup/);
   expect(all).toMatch(/to do,.*REGION/);
   expect(all).not.toContain("unsure");

@@ -14,19 +14,12 @@ const FRAMEWORK =
 const SERVES = /\bListenAndServe(TLS)?\(|\bhttp\.Serve\(|\bhttp\.Server\{/;
 /** How a framework's server is started. */
 const RUNS = /(?<!\bnet)\.(Run\w*|Start\w*|Listen|Spin)\(/;
-/** What serves only metrics or profiles. */
-const SIDE_ROUTE = /^\/(metrics|debug|swagger|docs|favicon)/;
 const LISTENS =
   /(?:(?:ListenAndServe|\.Run|\.Start|\.Listen|\.Address)\((?:"tcp", *)?|\bAddr: *)"([\w.]*):(\d+)"/;
 /** A host that gets its port elsewhere, and is neither the default of a setting nor a database's. */
 const LOCALHOST = /^(?!.*(env|flag|default|db|sql|redis|etcd)).*"(localhost|127\.0\.0\.1)(:(%[dsv])?)?"/im;
 const MAKES_TABLES =
   /\.AutoMigrate\(|\bmigrate\.New\w*\(|\bgoose\.Up|\.Schema\.Create\(|\.Sync2\(|"?create table/i;
-
-const GROUP = /\b(\w+) *:?= *(\w+)\.(?:Group|PathPrefix)\(\s*"([^"]*)"/;
-const GROUP_PARAMETER = /\b(\w+) \*?(?:gin\.(?:RouterGroup|IRoute\w+)|echo\.Group|(?:fiber|chi)\.Router)\b/g;
-/** A route that responds to GET, in the frameworks and in net/http. */
-const ROUTE = /\b(\w+)\.(?:GET\("|Get\("(?=\/)|Handle(?:Func)?\("(?:GET )?(?=\/))([^"]*)",/;
 
 /** A function that passes its first parameter to the environment, whatever its name. */
 const READER = /^func (\w+)(?:\[.*?\])?\((\w+)(?:(?!\n\}|\nfunc )[\s\S])*?\bos\.(?:Getenv|LookupEnv)\(\2\)/gm;
@@ -92,7 +85,6 @@ export function readGo(tree: Tree): Server | string | undefined {
     settingsFiles: allIn(code, SETTINGS_FILE),
     migration: MAKES_TABLES.test(code) ? "itself" : undefined,
     document: documentOf(program),
-    routes: routesIn(code),
     // lib/pq insists on TLS.
     extras: (db) => ({ env: db === "postgres" ? [["PGSSLMODE", '"disable"']] : [] }),
     defaults: [
@@ -111,10 +103,9 @@ export function readGo(tree: Tree): Server | string | undefined {
 const pathOf = ({ folder }: Program): string => (folder === "." ? "." : `./${folder}`);
 const isGin = ({ packages }: Program): boolean => packages.includes("github.com/gin-gonic/gin");
 
-/** A server's name counts most, and then how many routes it has. */
-function rankOf({ folder, code }: Program): number {
-  const isNamed = /^\.$|(server|api|app|web|gateway|service)(\/cmd)?$/.test(folder);
-  return (isNamed ? 1_000 : 0) + routesIn(code).length;
+/** Whether its folder has the usual name of a server. */
+function rankOf({ folder }: Program): number {
+  return Number(/^\.$|(server|api|app|web|gateway|service)(\/cmd)?$/.test(folder));
 }
 
 /** Each main package, with the packages of the module that it imports, directly or not. */
@@ -191,20 +182,4 @@ function documentOf({ packages, code }: Program): string | undefined {
   if (packages.some((name) => name.includes("danielgtaylor/huma"))) return "/openapi.json";
   const folder = /"(\/[\w/-]*)\/\*\w*", *\w+\.(?:WrapHandler|Handler\w*)/.exec(code)?.[1];
   return folder && packages.some((name) => name.includes("swaggo/")) ? `${folder}/doc.json` : undefined;
-}
-
-/** A route of a group has the prefixes of the groups before it. That of a function's parameter is unknown. */
-function routesIn(code: string): string[] {
-  const prefixes = new Map<string, string>();
-  const routes: string[] = [];
-  for (const line of code.split("\n")) {
-    if (line.startsWith("func ")) prefixes.clear();
-    for (const parameter of allIn(line, GROUP_PARAMETER)) prefixes.set(parameter, "?");
-    const [, group, outer = "", prefix = ""] = GROUP.exec(line) ?? [];
-    if (group !== undefined) prefixes.set(group, posix.join(prefixes.get(outer) ?? "/", prefix));
-    const [, router, path = ""] = ROUTE.exec(line) ?? [];
-    if (router !== undefined && !/Methods\((?!.*get)/i.test(line))
-      routes.push(posix.join(prefixes.get(router) ?? "/", path.replace("{$}", "")));
-  }
-  return routes.filter((path) => /^[\w/-]+$/.test(path) && !SIDE_ROUTE.test(path));
 }

@@ -43,9 +43,6 @@ const SERVED: readonly (readonly [name: string, setting: RegExp, usual: string, 
   ["@wesleytodd/openapi", /["'`}](\/[\w/-]*openapi)["'`]/, "openapi", ".json"],
 ];
 const DOCUMENT_ROUTE = /(?:\.get\(|===)\s*["'`](\/[\w/-]*(?:openapi|swagger|docs)[.-](?:json|ya?ml))["'`]/;
-const PLAIN_ROUTE = /\b(?:app|server|fastify)\.get\(\s*["'`](\/[\w/-]*)["'`]/g;
-/** A route without parameters of Next.js, which names it by its file. */
-const FILE_ROUTE = /(?:^|\/)(?:app|pages)(\/api\/[\w/-]+?)(?:\/route|\/index)?\.[jt]s$/;
 
 /** Every project that has Faultline has a package.json, so one without a server says nothing. Throws UsageError. */
 export function readNode(tree: Tree): Server | undefined {
@@ -104,7 +101,6 @@ export function readNode(tree: Tree): Server | undefined {
     migration,
     seed: seedOf(project),
     document: documentOf(project),
-    routes: routesOf(project, tree),
     extras: () => ({ files: lacking.map((file) => [file, '""']) }),
     defaults: addons.length > 0 ? [["addons", literal(addons)]] : [],
     toolchain: { build: build && shellLine(build) },
@@ -158,12 +154,4 @@ function documentOf({ packages, code }: NodePackage): string | undefined {
     posix.join("/", (setting.exec(code)?.[1] ?? usual).replace(/\/$/, "") + suffix),
   );
   return served ?? DOCUMENT_ROUTE.exec(code)?.[1];
-}
-
-function routesOf({ packages, files, code }: NodePackage, { text }: Tree): string[] {
-  const byFile = (packages.includes("next") ? files : []).flatMap((file) => {
-    const path = FILE_ROUTE.exec(file)?.[1];
-    return path !== undefined && /\bGET\b/.test(text(file)) ? path : [];
-  });
-  return [...byFile, ...allIn(code, PLAIN_ROUTE)];
 }

@@ -12,7 +12,6 @@ export interface App {
   /** As a server names it: `module:app`, or `module:create_app()` for a factory. */
   readonly target: string;
   readonly document: string | undefined;
-  readonly routes: readonly string[];
   extras?(db: string | undefined): Extras;
 }
 
@@ -55,7 +54,6 @@ export function appIn(
     path: app.path,
     target: app.target,
     document: framework === "fastapi" ? documentOfFastApi(code) : documentOfFlask(code),
-    routes: sources.flatMap((file) => routesOfFlask(tree.text(file), code)),
   };
 }
 
@@ -83,18 +81,6 @@ function documentOfFastApi(code: string): string | undefined {
   return /^\/[\w/.-]+$/.test(route) ? route : undefined;
 }
 
-/** Those of a blueprint count unless it may get a prefix in another file. */
-function routesOfFlask(source: string, code: string): string[] {
-  const prefix = /\bBlueprint\(.*url_prefix=["']([\w/-]*)/.exec(source)?.[1];
-  const isKnown = !/(register_blueprint|include_router)\(.*prefix/.test(code);
-  return [...source.matchAll(/^[ \t]*@(\w+)\.(?:get|route)\(["'](\/[\w/-]*)["'](.*)/gm)].flatMap(
-    ([, owner = "", path = "", rest = ""]) => {
-      if (/methods(?!.*GET)/.test(rest)) return [];
-      return /^app(lication)?$/.test(owner) ? path : isKnown ? posix.join(prefix ?? "/", path) : [];
-    },
-  );
-}
-
 function documentOfFlask(code: string): string | undefined {
   if (/^from flasgger /m.test(code)) return "/apispec_1.json";
   if (/\bAPIFlask\(/.test(code)) return "/openapi.json";
@@ -112,19 +98,7 @@ function djangoIn({ files, text }: Tree, sources: readonly string[], code: strin
   const name = settings.replace(/\..*/, "");
   const declared = /^WSGI_APPLICATION *= *["']([\w.]+)\.(\w+)["']/m.exec(code);
   const [, module = `${name}.wsgi`, object = "application"] = declared ?? [];
-  // The docstring that Django generates has examples of routes.
-  const codeOf = (module: string): string => text(fileOf(module)).replace(/"""[\s\S]*?"""/g, "");
-  const urls = codeOf(/^ROOT_URLCONF *= *["']([\w.]+)/m.exec(code)?.[1] ?? `${name}.urls`);
-  const routesIn = (source: string, prefix: string): string[] =>
-    [
-      ...source.matchAll(/^[^#\n]*\bpath\(\s*["']([\w/-]*)["'],\s*(?:include\(["']([\w.]+)|([\w.]+))/gm),
-    ].flatMap(([, part = "", included, view = ""]) => {
-      if (included === undefined)
-        return /admin|include|urls$|Redirect|Spectacular/.test(view) ? [] : prefix + part;
-      const isFollowed = source === urls && files.includes(fileOf(included));
-      return isFollowed ? routesIn(codeOf(included), prefix + part) : [];
-    });
-  const [schema] = allIn(urls, /path\(\s*["']([\w/.-]*)["'],\s*Spectacular(?:JSON)?APIView/g);
+  const [schema] = allIn(code, /path\(\s*["']([\w/.-]*)["'],\s*Spectacular(?:JSON)?APIView/g);
   return {
     framework: "django",
     name,
@@ -133,7 +107,6 @@ function djangoIn({ files, text }: Tree, sources: readonly string[], code: strin
       ? `${module}:${object}`
       : "django.core.wsgi:get_wsgi_application()",
     document: schema === undefined ? undefined : `/${schema}`,
-    routes: routesIn(urls, "/"),
     extras: (db) => djangoExtras(settings, path, db, /django\.[\w.]*backends\.(postg|mysql)/.test(code)),
   };
 }

@@ -55,15 +55,12 @@ it("reads the settings, the document and the migrations of FastAPI", async () =>
 });
 
 it("overrides the hosts and the database in the settings of Django", async () => {
-  const { command, env, init, files, routes, all } = await guess({
+  const { command, env, init, files, all } = await guess({
     "requirements.txt": "django\ngunicorn\n",
     "src/manage.py": 'os.environ.setdefault("DJANGO_SETTINGS_MODULE", "shop.settings")',
     "src/shop/wsgi.py": "",
     "src/shop/settings.py":
       'DATABASES = {"default": {"ENGINE": "django.db.backends.postgresql", "HOST": "db"}}',
-    "src/shop/urls.py":
-      '"""\npath("", views.home)\n"""\npath("admin/", admin.site.urls),\npath("api/", include("items.urls")),',
-    "src/items/urls.py": 'path("items/", views.items),\npath("items/<int:id>/", views.item),',
   });
   expect(command[1]).toBe("shop.wsgi:application");
   expect(init).toEqual([[".venv/bin/django-admin", "migrate"]]);
@@ -71,7 +68,6 @@ it("overrides the hosts and the database in the settings of Django", async () =>
   expect(files["src/faultline_settings.py"]).toMatch(
     /^from shop\.settings import \*\nALLOWED_HOSTS[\s\S]*db:\/\/root@host/,
   );
-  expect(routes).toEqual(["/api/items/"]);
   expect(all).not.toContain("check that the program reads");
 });
 

@@ -83,7 +83,6 @@ export function readPython(tree: Tree): Server | string | undefined {
     settingsFiles: allIn(code, /["']([\w./-]*(?:conf|settings)[\w./-]*\.(?:ya?ml|toml|ini|json))["']/g),
     migration: migrationOf(app, packages, files, code),
     document: app.document,
-    routes: app.routes,
     extras(db) {
       const own = app.extras?.(db);
       return { ...own, env: [...env, ...(own?.env ?? [])] };
