@@ -33,6 +33,13 @@ it.each([
     { "package.json": manifest({ dev: "turbo dev" }), "backend/go.mod": "module a" },
     /in backend, run init there/,
   ],
+  [
+    {
+      "package.json": { workspaces: ["apps/*"], scripts: { dev: "turbo dev" } },
+      "apps/api/package.json": manifest(START),
+    },
+    /in apps\/api, run init there/,
+  ],
 ])("refuses project %#, with the reason and a definition to write", async (files, reason) => {
   const error = await applicationIn(projectWith(files)).catch((thrown) => thrown);
   expect(error).toBeInstanceOf(UsageError);
@@ -55,16 +62,6 @@ it.each([
     4000,
   ],
   [{ "package.json": {}, "app.js": "app.listen(8081)" }, "node app.js", 8081],
-  [
-    {
-      "package.json": { workspaces: ["apps/*"], scripts: { dev: "turbo dev" } },
-      "apps/admin/package.json": manifest(START, "next"),
-      "apps/api/package.json": manifest(START, "fastify"),
-      "apps/api/.env.sample": "API_PORT=5000",
-    },
-    "npm -w apps/api start",
-    5000,
-  ],
 ])("finds the command and the port of project %#", async (files, line, port) => {
   expect(await guess(files)).toMatchObject({
     command: line.split(" "),

@@ -29,8 +29,6 @@ export interface Server {
   readonly name: string;
   /** Whether it may as well be the tooling of a front end, which does not count beside code in another language. */
   readonly isDoubtful?: boolean;
-  /** The folder of its package, relative to the root; empty unless it is a workspace. */
-  readonly workspace?: string;
   /** The libraries that it uses. */
   readonly packages: readonly string[];
   readonly sources: readonly string[];

@@ -5,11 +5,10 @@ import { readGo } from "./readers/go.ts";
 import { readNode } from "./readers/node.ts";
 import { readPython } from "./readers/python.ts";
 import type { Note, Reader, Server } from "./server.ts";
-import { codeIn, filesIn, type Tree, treeAt } from "./tree.ts";
+import { codeIn, type Tree, treeAt } from "./tree.ts";
 import { requireEmpty } from "./unreadable.ts";
 
 export interface Survey extends Tree, Server {
-  readonly workspace: string;
   /** The text of the server's sources. */
   readonly code: string;
   /** The services of the Compose file, as written. */
@@ -27,7 +26,8 @@ export function survey(root: string): Survey | undefined {
   const servers = found.filter((each) => typeof each !== "string");
   const [sure, ...others] = servers.filter(({ isDoubtful }) => !isDoubtful);
   const isMixed =
-    reasons.length > 0 || tree.files.some((file) => /\/(go\.mod|pyproject\.toml|manage\.py)$/.test(file));
+    reasons.length > 0 ||
+    tree.files.some((file) => /\/(go\.mod|pyproject\.toml|manage\.py|package\.json)$/.test(file));
   const server = sure ?? (isMixed ? undefined : servers[0]);
   if (server === undefined) {
     requireEmpty(tree, reasons[0]);
@@ -36,11 +36,8 @@ export function survey(root: string): Survey | undefined {
   const notes = [...server.notes];
   for (const { language } of others)
     notes.push(["unsure", `there is also a server in ${language}; the one in ${server.language} was taken`]);
-  const { workspace = "" } = server;
-  // Those of the server's package come first.
-  const files = workspace === "" ? tree.files : [...new Set([...filesIn(root, workspace), ...tree.files])];
-  const containers = containersIn({ ...tree, files }, notes);
-  return { ...tree, ...server, workspace, files, containers, notes, code: codeIn(tree, server.sources) };
+  const containers = containersIn(tree, notes);
+  return { ...tree, ...server, containers, notes, code: codeIn(tree, server.sources) };
 }
 
 function containersIn({ files, text }: Tree, notes: Note[]): Part[] {

@@ -1,5 +1,4 @@
 /** Finds the environment variables that an application reads. No value of a real `.env` file leaves this module. */
-import { posix } from "node:path";
 import { interpolate } from "../../../cluster/docker/compose/variables.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { secretsInSetting } from "../../../core/secrets/recognition.ts";
@@ -21,7 +20,7 @@ const SIGNING =
 const PEM = /(^|_)(PEM|(JWT|RSA|TLS|SSL)_\w*(PRIVATE|PUBLIC)_KEY)$/;
 const LOCAL = /^(\w+:\/\/)?(localhost|127\.0\.0\.1|0\.0\.0\.0)(:\d+)?(\/[\w/-]*)?$/;
 
-export function variablesOf({ files, workspace, text, variables, containers, notes }: Survey): Setting[] {
+export function variablesOf({ files, text, variables, containers, notes }: Survey): Setting[] {
   const found = new Map<string, Setting>();
   const ifNeeded = (name: string): Setting["holds"] => {
     const isRequired = variables.some((each) => each.name === name && each.isRequired);
@@ -35,10 +34,7 @@ export function variablesOf({ files, workspace, text, variables, containers, not
     found.set(name, { ...found.get(name), ...variable, fallback, holds: ifNeeded(name) });
   }
 
-  const folders = [...new Set([workspace || ".", "."])];
-  const examples = files.filter(
-    (file) => folders.includes(posix.dirname(file)) && EXAMPLE.test(posix.basename(file)),
-  );
+  const examples = files.filter((file) => EXAMPLE.test(file));
   const file = examples.find((each) => /postgres/.test(text(each))) ?? examples[0];
   if (file !== undefined) notes.push(["settings", `from ${file}`]);
   const { environment } = containers.find(({ build, environment }) => build && environment) ?? {};
@@ -54,7 +50,7 @@ export function variablesOf({ files, workspace, text, variables, containers, not
   }
 
   // The program may load these files itself, so the definition has to override their addresses and secrets.
-  const real = folders.flatMap((folder) => REAL.flatMap((name) => pairsIn(text(posix.join(folder, name)))));
+  const real = REAL.flatMap((name) => pairsIn(text(name)));
   for (const [name, value] of real) {
     const known = found.get(name);
     if (!known?.example)

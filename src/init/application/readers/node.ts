@@ -1,22 +1,16 @@
 /** Reads a project in Node. */
-import { join, posix, relative } from "node:path";
+import { posix } from "node:path";
 import { join as shellLine } from "shlex";
-import {
-  fieldsOf,
-  type Package,
-  scriptsOf,
-  workspacesAt,
-} from "../../../../cluster/services/start/packages.ts";
+import { type Package, packageAt, scriptsOf } from "../../../../cluster/services/start/packages.ts";
 import { partOf } from "../../../../workloads/openapi/parts.ts";
 import { packageManager } from "../../../project/package-manager.ts";
-import { allIn, type Note, type Server, type Setting } from "../server.ts";
+import { allIn, type Server, type Setting } from "../server.ts";
 import { literal } from "../source.ts";
-import { codeIn, filesIn, type Tree } from "../tree.ts";
+import { codeIn, type Tree } from "../tree.ts";
 import { buildOf, envFilesOf, migrationOf, type NodePackage, seedOf, startOf, workerOf } from "./scripts.ts";
 
 const FRAMEWORK =
-  /^(express|fastify|koa|hono|restify|h3|@(nestjs|adonisjs|hapi|loopback|feathersjs)\/.*|@apollo\/server)$/;
-const FULL_STACK = /^(next|nuxt)$/;
+  /^(express|fastify|koa|hono|restify|h3|next|nuxt|@(nestjs|adonisjs|hapi|loopback|feathersjs)\/.*|@apollo\/server)$/;
 const NOT_SERVER = /(^|\/)(public|static|frontend|docs)\/|\.(d|test|spec|min)\.\w+$|^faultline\./;
 const BUILT = /(^|\/)(dist|build|out)\//;
 /** Native addons that only compute. */
@@ -46,26 +40,22 @@ const DOCUMENT_ROUTE = /(?:\.get\(|===)\s*["'`](\/[\w/-]*(?:openapi|swagger|docs
 
 /** Every project that has Faultline has a package.json, so one without a server says nothing. Throws UsageError. */
 export function readNode(tree: Tree): Server | undefined {
-  const { root } = tree;
-  const notes: Note[] = [];
-  const found = serverIn(root, notes);
-  const workspace = relative(root, found.folder).replaceAll("\\", "/");
-  const own = workspace === "" ? tree.files : filesIn(root, workspace);
-  const programs = own.filter((file) => /\.([cm]?[jt]s|prisma)$/.test(file) && !NOT_SERVER.test(file));
+  const { root, files } = tree;
+  const found = packageAt(root);
+  const programs = files.filter((file) => /\.([cm]?[jt]s|prisma)$/.test(file) && !NOT_SERVER.test(file));
   const written = programs.filter((file) => !BUILT.test(file));
   const sources = written.some((file) => file.includes("/")) ? written : programs;
   const project: NodePackage = {
-    workspace,
     manager: packageManager(root).name,
     manifest: found.manifest,
     scripts: scriptsOf(found),
     packages: packagesOf(found),
-    files: [...new Set([...own, ...tree.files])],
+    files,
     code: codeIn(tree, sources),
   };
   const start = startOf(project);
   if (start === undefined) return undefined;
-  const { packages, code, files, manifest } = project;
+  const { packages, code, manifest } = project;
   const [worker, migration, build] = [
     workerOf(project),
     migrationOf(project, start),
@@ -83,10 +73,9 @@ export function readNode(tree: Tree): Server | undefined {
     language: "Node",
     name: String(manifest.name ?? ""),
     isDoubtful:
-      !packages.some((name) => FRAMEWORK.test(name) || FULL_STACK.test(name)) &&
+      !packages.some((name) => FRAMEWORK.test(name)) &&
       !/\b(node|nodemon|tsx|ts-node)\b/.test(start.line) &&
       !/\.listen\(/.test(code),
-    workspace,
     packages,
     sources,
     command: start.command,
@@ -104,29 +93,12 @@ export function readNode(tree: Tree): Server | undefined {
     extras: () => ({ files: lacking.map((file) => [file, '""']) }),
     defaults: addons.length > 0 ? [["addons", literal(addons)]] : [],
     toolchain: { build: build && shellLine(build) },
-    notes,
+    notes: [],
   };
 }
 
 function packagesOf({ manifest }: Package): string[] {
   return Object.keys({ ...partOf(manifest.dependencies), ...partOf(manifest.devDependencies) });
-}
-
-function serverIn(folder: string, notes: Note[]): Package {
-  const top = { folder, manifest: fieldsOf(join(folder, "package.json")) };
-  const { root, members } = workspacesAt(folder);
-  const startable = [top, ...(root === folder ? members : [])].filter((each) =>
-    [...scriptsOf(each).keys()].some((name) => /^(start|serve|dev)\b/.test(name)),
-  );
-  const using = (pattern: RegExp): Package[] =>
-    startable.filter((each) => packagesOf(each).some((name) => pattern.test(name)));
-  const [first = startable[0] ?? top, ...others] = new Set([...using(FRAMEWORK), ...using(FULL_STACK)]);
-  if (others.length > 0)
-    notes.push([
-      "to do",
-      `add the other servers if you need them: ${others.map((each) => relative(folder, each.folder) || ".").join(", ")}`,
-    ]);
-  return first;
 }
 
 function variablesIn(code: string): Setting[] {

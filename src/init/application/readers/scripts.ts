@@ -4,13 +4,10 @@ import type { Part } from "../../../../workloads/openapi/parts.ts";
 import type { ManagerName } from "../../../project/package-manager.ts";
 
 export interface NodePackage {
-  /** Its folder, relative to the root; empty unless it is a workspace. */
-  readonly workspace: string;
   readonly manager: ManagerName;
   readonly manifest: Part;
   readonly scripts: ReadonlyMap<string, string>;
   readonly packages: readonly string[];
-  /** The project's files, those of this package first. */
   readonly files: readonly string[];
   /** Its source, or its build if it has no source. */
   readonly code: string;
@@ -43,18 +40,8 @@ const TOOLS: readonly (readonly [tool: string, sign: RegExp, ...words: string[]]
   ["node-pg-migrate", /^migrations\/.*[jt]s$/, "up"],
 ];
 
-function scriptCommand({ manager, workspace, manifest }: NodePackage, script: string): string[] {
-  const selection = {
-    npm: ["-w", workspace],
-    pnpm: ["--dir", workspace],
-    yarn: ["workspace", String(manifest.name)],
-  };
-  return [
-    manager,
-    ...(workspace === "" ? [] : selection[manager]),
-    ...(script === "start" ? [] : ["run"]),
-    script,
-  ];
+function scriptCommand({ manager }: NodePackage, script: string): string[] {
+  return [manager, ...(script === "start" ? [] : ["run"]), script];
 }
 
 interface Start {
@@ -65,7 +52,7 @@ interface Start {
 
 /** Undefined if the project has no server. */
 export function startOf(project: NodePackage): Start | undefined {
-  const { scripts, files, workspace, manifest, code } = project;
+  const { scripts, files, manifest, code } = project;
   for (const name of STARTS) {
     const line = scripts.get(name);
     if (line !== undefined && !UNFIT.test(line)) return { command: scriptCommand(project, name), line };
@@ -74,7 +61,7 @@ export function startOf(project: NodePackage): Start | undefined {
     String(manifest.main),
     ...["server", "app", "index"].flatMap((name) => [`${name}.js`, `src/${name}.js`]),
   ]
-    .map((file) => posix.join(workspace, file))
+    .map(posix.normalize)
     .find((file) => files.includes(file));
   return entry !== undefined && /\.listen\(/.test(code) ? { command: ["node", entry], line: "" } : undefined;
 }
@@ -88,7 +75,7 @@ export function workerOf(project: NodePackage): string[] | undefined {
 
 /** The settings files that these commands' scripts require, and that the project lacks. */
 export function envFilesOf(
-  { scripts, workspace, files }: NodePackage,
+  { scripts, files }: NodePackage,
   commands: readonly (readonly string[])[],
 ): string[] {
   const names = new Set(commands.flat());
@@ -97,7 +84,7 @@ export function envFilesOf(
     const line = [`pre${name}`, name].map((each) => scripts.get(each) ?? "").join(" ");
     for (const word of line.split(/\s+/)) if (scripts.has(word)) names.add(word);
     for (const [, file = ""] of line.matchAll(/--env-file[= ]["']?([\w.][\w./-]*)/g))
-      found.add(posix.join(workspace, file));
+      found.add(posix.normalize(file));
   }
   return [...found].filter((file) => !file.startsWith("..") && !files.includes(file));
 }
