@@ -1,6 +1,4 @@
 /** Guesses an application's databases, and how it gets its tables. */
-import { posix } from "node:path";
-import { textsOf } from "../../../workloads/openapi/parts.ts";
 import type { Setting } from "./server.ts";
 import type { Word } from "./source.ts";
 import type { Survey } from "./survey.ts";
@@ -133,7 +131,7 @@ export function databasesOf(
  * where a wrong guess about its settings would reach a real database.
  */
 export function migrationsOf(
-  { files, migration, containers, notes }: Survey,
+  { files, migration, notes }: Survey,
   db: Database | undefined,
 ): { readonly files?: readonly string[]; readonly command?: readonly Word[] } {
   if (Array.isArray(migration)) return { command: migration };
@@ -158,13 +156,8 @@ export function migrationsOf(
   ].sort((one, other) => isLikely(other) - isLikely(one));
   if (others.length > 0)
     notes.push(["unsure", `there are also migrations in ${others.join(", ")}; ${folder} was taken`]);
-  const mounted = containers
-    .flatMap(({ volumes }) => textsOf(volumes))
-    .flatMap((volume) => /^(.+?)\/?:\/docker-entrypoint-initdb\.d/.exec(volume)?.[1] ?? [])
-    .map((path) => posix.normalize(path))
-    .filter((path) => sql.some((file) => `${file}/`.startsWith(`${path}/`)));
   const schema = sql.filter((file) => /(^|\/)(schema|structure|init)\.sql$/.test(file)).slice(0, 1);
-  const found = folder !== undefined ? [folder] : mounted.length > 0 ? mounted : schema;
+  const found = folder !== undefined ? [folder] : schema;
   if (found.length === 0) {
     notes.push(["to do", "give db its schema or migrations, unless the program creates its tables"]);
     return {};

@@ -160,19 +160,6 @@ it.each([
   expect((await guess(files)).exposesLocalhost).toBe(expected);
 });
 
-it("stands in for missing settings files, and suggests the seed", async () => {
-  const scripts = {
-    start: "npm run app",
-    app: "node --env-file=.env --env-file defaults.env a",
-    test: "node --env-file=.env.test",
-    "seed:create": "a",
-    "seed:run": "b",
-  };
-  const { files, all } = await guess({ "package.json": manifest(scripts, "pg"), "defaults.env": "" });
-  expect(files).toEqual({ ".env": "" });
-  expect(all).toContain('"seed:run"');
-});
-
 it("sets a connection's parts as well as its URL, since the program may use either", async () => {
   const { env } = await guess({
     "package.json": manifest(START, "pg"),

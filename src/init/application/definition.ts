@@ -31,7 +31,7 @@ const MOST_COLUMNS = 90;
 export async function applicationIn(root: string): Promise<Application | undefined> {
   const project = survey(root);
   if (project === undefined) return undefined;
-  const { notes, command, worker, seed, toolchain, defaults, listensOnLocalhost, preamble = [] } = project;
+  const { notes, command, worker, toolchain, defaults, listensOnLocalhost, preamble = [] } = project;
   const { port, databases, env, flags, files } = environmentOf(project);
   const db = databases.find(({ service }) => service === "db");
   // Only Python's projects may well migrate a database of SQLite.
@@ -40,7 +40,6 @@ export async function applicationIn(root: string): Promise<Application | undefin
   if (worker !== undefined) notes.unshift(["worker", shown(worker)]);
   if (project.language === "Go") notes.unshift(["build", toolchain.build ?? ""]);
   notes.unshift(["app", `${shown(command)}, at port ${port}${listensOnLocalhost ? " of localhost" : ""}`]);
-  if (db && seed) notes.push(["to do", `add ${literal(seed)} to the program's init if it needs that data`]);
 
   const functions = new Map([["env", functionOf("({", env.map(fieldOf), "})")]]);
   if (flags.length > 0) functions.set("flags", functionOf("[", flags.map(literal), "]"));

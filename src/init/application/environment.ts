@@ -1,9 +1,5 @@
 /** Gives an application's settings their values for a test: its variables, its flags and its settings files alike. */
 import { digestOf } from "../../../cluster/digest.ts";
-import { Ports } from "../../../cluster/docker/compose/fields.ts";
-import { interpolateAll } from "../../../cluster/docker/compose/variables.ts";
-import { readDockerfile } from "../../../cluster/docker/dockerfile/stages.ts";
-import { unlessThrown } from "../../../core/attempt.ts";
 import { connectionOf, locationOf } from "./connections.ts";
 import { type Database, databasesOf, leadsTo } from "./databases.ts";
 import type { Setting } from "./server.ts";
@@ -117,23 +113,13 @@ export function environmentOf(project: Survey): Environment {
   };
 }
 
-function portOf(
-  { root, ports, text, containers, binding, language, notes }: Survey,
-  own: readonly Setting[],
-): number {
+function portOf({ ports, text, binding, language, notes }: Survey, own: readonly Setting[]): number {
   const isHttp = ({ name }: Setting): number => Number(name.includes("HTTP"));
-  const container = containers.find(({ build }) => build);
-  const [declared] = [container?.ports ?? [], container?.expose ?? []]
-    .flat()
-    .flatMap((each) => unlessThrown(() => Ports.parse(interpolateAll(each, {})), []));
-  const image = unlessThrown(() => readDockerfile({ context: root, dockerfile: "Dockerfile", args: {} }));
   const port = [
     ports.given,
     ...[...own].sort((one, other) => isHttp(other) - isHttp(one)).map(portIn),
     ports.written,
-    // A Dockerfile that cannot be imitated may still name a port.
-    image ? image.ports[0] : /^EXPOSE (\d+)/m.exec(text("Dockerfile"))?.[1],
-    declared?.port,
+    /^EXPOSE (\d+)/m.exec(text("Dockerfile"))?.[1],
   ]
     .map(Number)
     .find((each) => Number.isInteger(each) && each > 0 && each < 65_536);
@@ -171,8 +157,6 @@ function advertised(setting: Setting, port: number): Code {
 
 /** What replaces an outside address or a secret; undefined for any other setting. */
 function standInFor({ name, example = "", scheme, holds }: Setting): string | undefined {
-  if (/DISABLE_TELEMETRY$|TELEMETRY_DISABLED$/.test(name)) return "true";
-  if (/(SEND|ENABLE)_TELEMETRY$|TELEMETRY_ENABLED$/.test(name)) return "false";
   if (holds === "key") return "";
   // Keys are often required to differ, and to have 32 characters or 32 bytes in hex.
   if (holds === "secret") return digestOf(name, example.length < 64 ? 32 : 64);

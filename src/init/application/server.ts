@@ -51,8 +51,6 @@ export interface Server {
   readonly settingsFiles?: readonly string[];
   /** The command that creates its tables, or "itself" if it does that when it starts. */
   readonly migration?: readonly Word[] | "itself" | undefined;
-  /** A command that fills its tables. It may need settings or drop data, so it is only suggested. */
-  readonly seed?: readonly string[] | undefined;
   /** The route at which it serves its OpenAPI document. */
   readonly document?: string | undefined;
   /** What its programs need beyond its own settings. `db` is the export that defines its SQL server. */

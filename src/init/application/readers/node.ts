@@ -7,7 +7,7 @@ import { packageManager } from "../../../project/package-manager.ts";
 import { allIn, type Server, type Setting } from "../server.ts";
 import { literal } from "../source.ts";
 import { codeIn, type Tree } from "../tree.ts";
-import { buildOf, envFilesOf, migrationOf, type NodePackage, seedOf, startOf, workerOf } from "./scripts.ts";
+import { buildOf, migrationOf, type NodePackage, startOf, workerOf } from "./scripts.ts";
 
 const FRAMEWORK =
   /^(express|fastify|koa|hono|restify|h3|next|nuxt|@(nestjs|adonisjs|hapi|loopback|feathersjs)\/.*|@apollo\/server)$/;
@@ -56,16 +56,7 @@ export function readNode(tree: Tree): Server | undefined {
   const start = startOf(project);
   if (start === undefined) return undefined;
   const { packages, code, manifest } = project;
-  const [worker, migration, build] = [
-    workerOf(project),
-    migrationOf(project, start),
-    buildOf(project, start),
-  ];
-  const lacking = envFilesOf(project, [
-    start.command,
-    worker ?? [],
-    Array.isArray(migration) ? migration : [],
-  ]);
+  const build = buildOf(project, start);
   const addons = packages.filter((name) => COMPUTING.test(name));
   // Next.js compiles such a file at every start.
   if (files.some((file) => /(^|\/)next\.config\.m?ts$/.test(file))) addons.push("@next/swc");
@@ -79,7 +70,7 @@ export function readNode(tree: Tree): Server | undefined {
     packages,
     sources,
     command: start.command,
-    worker,
+    worker: workerOf(project),
     ports: {
       given: /(?:\bPORT=|--port[ =]| -p )(\d+)/.exec(start.line)?.[1],
       written: WRITTEN_PORTS.flatMap((pattern) => pattern.exec(code)?.[1] ?? [])[0],
@@ -87,10 +78,8 @@ export function readNode(tree: Tree): Server | undefined {
     },
     listensOnLocalhost: listensOnLocalhost(project),
     variables: variablesIn(code),
-    migration,
-    seed: seedOf(project),
+    migration: migrationOf(project, start),
     document: documentOf(project),
-    extras: () => ({ files: lacking.map((file) => [file, '""']) }),
     defaults: addons.length > 0 ? [["addons", literal(addons)]] : [],
     toolchain: { build: build && shellLine(build) },
     notes: [],

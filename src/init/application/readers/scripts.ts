@@ -73,29 +73,6 @@ export function workerOf(project: NodePackage): string[] | undefined {
   return name === undefined ? undefined : scriptCommand(project, name);
 }
 
-/** The settings files that these commands' scripts require, and that the project lacks. */
-export function envFilesOf(
-  { scripts, files }: NodePackage,
-  commands: readonly (readonly string[])[],
-): string[] {
-  const names = new Set(commands.flat());
-  const found = new Set<string>();
-  for (const name of names) {
-    const line = [`pre${name}`, name].map((each) => scripts.get(each) ?? "").join(" ");
-    for (const word of line.split(/\s+/)) if (scripts.has(word)) names.add(word);
-    for (const [, file = ""] of line.matchAll(/--env-file[= ]["']?([\w.][\w./-]*)/g))
-      found.add(posix.normalize(file));
-  }
-  return [...found].filter((file) => !file.startsWith("..") && !files.includes(file));
-}
-
-export function seedOf(project: NodePackage): string[] | undefined {
-  const name = [...project.scripts.keys()].find(
-    (each) => /\bseeds?\b/.test(each) && !/create|make|generate|undo|revert|^post|^pre/.test(each),
-  );
-  return name === undefined ? undefined : scriptCommand(project, name);
-}
-
 /** `start:prod` goes with `build:prod`. */
 export function buildOf(project: NodePackage, { command }: Start): string[] | undefined {
   const paired = String(command.at(-1)).replace(/^[^:]*/, "build");
