@@ -39,9 +39,9 @@ export interface FoundCluster {
     readonly nodes?: readonly string[];
   };
   readonly build: readonly string[] | undefined;
-  /** The files of variables that all nodes get. The definition reads them, since they may hold secrets. */
-  readonly envFiles?: readonly string[];
-  /** What those files hold now. */
+  /** The file of variables that all nodes get. The definition reads it, since it may hold secrets. */
+  readonly envFile?: string | undefined;
+  /** What that file holds now. */
   readonly variables?: { readonly [name: string]: string };
   /** What the output says about the source, such as the lines that were not taken for nodes. */
   readonly notes?: readonly Note[];

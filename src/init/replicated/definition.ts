@@ -221,13 +221,12 @@ function config(
   trial: Trial,
   protocol?: string,
 ): string {
-  const { compose, nodes, build, envFiles = [] } = cluster;
-  const read = envFiles.map((file) => `readEnvFile(new URL(${literal(file)}, import.meta.url))`);
+  const { compose, nodes, build, envFile } = cluster;
   const expressions = expressionsOf(cluster);
   const rows = nodes.flatMap(({ program, ports: shown }, i) => {
     const own = [...new Set([ports[i] ?? 0, ...numbersOf(trial.ports[i]), ...shown])].filter(Boolean);
     return program
-      ? `  ${sourceOf({ ...program, ports: own }, expressions, read.length > 0 ? "variables" : undefined)},\n`
+      ? `  ${sourceOf({ ...program, ports: own }, expressions, envFile ? "variables" : undefined)},\n`
       : [];
   });
   const isDeclared = ports.includes(0) || nodes.every((node, i) => node.ports[0] === ports[i]);
@@ -252,16 +251,14 @@ function config(
   const imported = [
     "defineConfig",
     "defineSystem",
-    ...(read.length > 0 ? ["readEnvFile"] : []),
+    ...(envFile ? ["readEnvFile"] : []),
     ...(isUnfinished ? ["UsageError"] : []),
   ];
   return [
     [...(client.imports ?? []), `import { ${imported.join(", ")} } from "faultline";`].join("\n"),
     ...(isUnfinished ? [FILL_IN] : []),
     ...(isStartable ? [] : [UNKNOWN_NODES]),
-    ...(read.length > 0
-      ? [`const variables = ${read.length > 1 ? `{ ...${read.join(", ...")} }` : read[0]};`]
-      : []),
+    ...(envFile ? [`const variables = readEnvFile(new URL(${literal(envFile)}, import.meta.url));`] : []),
     ...(rows.length > 0 ? [`const nodes = [\n${rows.join("")}];`] : []),
     ...client.helpers,
     [

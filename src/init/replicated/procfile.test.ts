@@ -14,9 +14,7 @@ it.each([
   ["7001 7002 7003", clusterWith("PORT=700ID kv")],
   ["5100 5200 5300", clusterWith("kv ID", {}, "release: ./migrate\n")],
   ["3000 3100 3200", clusterWith("kv ID", { ".env": "PORT=3000" })],
-  ["4000 4100 4200", clusterWith("kv ID", { ".env": "PORT=3000", ".foreman": "port: 4000" })],
   ["5000 5100 5200", clusterWith("kv ID", { ".env": "PORT=3000", "README.md": "goreman start" })],
-  ["6000 6100 6200", clusterWith("kv ID", { ".goreman": "port: 8555\nbaseport: 6000" })],
 ])("gives the nodes the ports %s (%#)", (ports, cluster) =>
   expect(cluster?.nodes.map(({ program }) => program?.env?.PORT).join(" ")).toBe(ports),
 );
@@ -27,17 +25,16 @@ describe("the variables of a Procfile", () => {
     { ".env": "A=1\nexport B=$A", ".foreman": "formation: all=2" },
     "release: a\n",
   );
-  const named = clusterWith("kv", { ".env": "A=1", a: "B=1\nC=1", b: "C=2", ".foreman": "env: a,b" });
 
-  it("come from .env, or from the files that .foreman names", () => {
-    expect([cluster?.envFiles, cluster?.variables]).toEqual([[".env"], { A: "1", B: "1" }]);
-    expect(named?.variables).toEqual({ B: "1", C: "2" });
+  it("come from .env", () => {
+    expect([cluster?.envFile, cluster?.variables]).toEqual([".env", { A: "1", B: "1" }]);
   });
 
-  it("are named where the tools disagree, and so is all that is left out", () =>
-    expect(
-      cluster?.notes?.flatMap(([subject, text]) => (subject === "unsure" ? text.split(" ")[0] : [])),
-    ).toEqual(["B", "release", "formation"]));
+  it("come with a note on all that is left out", () =>
+    expect(cluster?.notes?.flatMap(([subject, text]) => (subject === "unsure" ? text : []))).toEqual([
+      expect.stringContaining(".foreman"),
+      expect.stringMatching(/^release /),
+    ]));
 });
 
 it.each(

@@ -1,12 +1,9 @@
 /** A cluster from a Procfile, with the variables that Foreman and Goreman give to its lines. */
 import { join } from "node:path";
-import { parse } from "yaml";
 import { isFile } from "../../../cluster/files.ts";
 import { readEnvFile } from "../../../cluster/services/env-file.ts";
 import { quoted } from "../../../cluster/shell.ts";
-import { unlessThrown } from "../../../core/attempt.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { type Part, partOf } from "../../../workloads/openapi/parts.ts";
 import type { Note } from "../application/server.ts";
 import type { Tree } from "../application/tree.ts";
 import {
@@ -32,12 +29,10 @@ const ENTRY = /^([\p{L}\p{M}\d_.-]+)\s*:\s*(.*\S)/u;
 const [FIRST_PORT, PORT_STEP] = [5_000, 100];
 /** The line that a platform runs once before each deployment. */
 const RELEASE = "release";
-/** The options of `.foreman` and `.goreman` that are followed, or change nothing for a node. */
-const KNOWN_OPTION = /^(procfile|env|port|baseport|timeout|color|timestamp|exit_on_error)$/;
 
 /** The lines of a Procfile that are alike, or all of them if the project `isStore`. Throws UsageError. */
 export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefined {
-  const { entries, unread, foreman, goreman } = procfileOf(tree);
+  const { entries, unread } = procfileOf(tree);
   const nodes = nodesAmong(
     entries.filter(({ name }) => name !== RELEASE),
     isStore,
@@ -47,7 +42,7 @@ export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefin
       `the Procfile's line ${JSON.stringify(unread)} cannot be read; give it a name, a colon and a command, as in "n1: ./server --id 1"`,
     );
   if (nodes.length === 0) return undefined;
-  const { envFiles, variables, usesGoreman, variablesOf } = settingsOf(tree);
+  const { variablesOf, ...settings } = settingsOf(tree);
   const lines = nodes.map((entry) => entry.line.replace(/\$(PORT\b|\{PORT\})/g, variablesOf(entry).PORT));
   const cluster = clusterOf(
     tree,
@@ -62,23 +57,11 @@ export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefin
       ...node,
       program: { ...node.program, env: { ...variablesOf(nodes[i] as Entry), ...node.program?.env } },
     })),
-    envFiles,
-    variables,
+    ...settings,
     // A line may have steps that must not be repeated when its node restarts, or be no node at all.
     isExcerpt:
       others.length > 0 || new Set(lines.map(stemOf)).size > 1 || lines.some((line) => /&&|;/.test(line)),
-    notes: [
-      ...envFiles.flatMap((each) => notesOn(tree, each, usesGoreman)),
-      ...others.map(omitted),
-      ...Object.keys({ ...foreman, ...goreman })
-        .filter((option) => !KNOWN_OPTION.test(option))
-        .map(
-          (option): Note => [
-            "unsure",
-            `${option} of .${option in foreman ? "foreman" : "goreman"} is not followed`,
-          ],
-        ),
-    ],
+    notes: [...settings.notes, ...others.map(omitted)],
   };
 }
 
@@ -86,7 +69,7 @@ export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefin
 export function procfileAsScript(tree: Tree): Script | undefined {
   const { entries } = procfileOf(tree);
   if (entries.length === 0 || entries.some(({ name }) => name === "web")) return undefined;
-  const { envFiles, variables, usesGoreman, variablesOf } = settingsOf(tree);
+  const { variablesOf, ...settings } = settingsOf(tree);
   const lineOf = (entry: Entry): string =>
     quoted([
       "env",
@@ -99,55 +82,41 @@ export function procfileAsScript(tree: Tree): Script | undefined {
     ...entries.filter(({ name }) => name === RELEASE).map(lineOf),
     ...entries.filter(({ name }) => name !== RELEASE).map((entry) => `${lineOf(entry)} &`),
   ].join("\n");
-  const notes = envFiles.flatMap((each) => notesOn(tree, each, usesGoreman));
-  return {
-    name: "the Procfile",
-    text,
-    command: ["sh", "-c", text],
-    settings: { envFiles, variables, notes },
-  };
+  return { name: "the Procfile", text, command: ["sh", "-c", text], settings };
 }
 
 /** `unread` is the first line that has not the form of an entry. */
-function procfileOf(tree: Tree): {
-  entries: Entry[];
-  unread: string | undefined;
-  foreman: Part;
-  goreman: Part;
-} {
-  const [foreman, goreman] = [".foreman", ".goreman"].map((file) =>
-    partOf(unlessThrown(() => parse(tree.text(file)))),
-  ) as [Part, Part];
-  const file = String(foreman.procfile ?? goreman.procfile ?? "Procfile");
-  const rows = joinContinued(tree.text(file).replace(/^\s*#.*/gm, "")).match(/\S.*/g) ?? [];
+function procfileOf(tree: Tree): { entries: Entry[]; unread: string | undefined } {
+  const rows = joinContinued(tree.text("Procfile").replace(/^\s*#.*/gm, "")).match(/\S.*/g) ?? [];
   const entries = rows.flatMap((row, position) => {
     const [, name, line] = ENTRY.exec(row) ?? [];
     return name && line ? { name, line, position } : [];
   });
-  return { entries, unread: rows.find((row) => !ENTRY.test(row)), foreman, goreman };
+  return { entries, unread: rows.find((row) => !ENTRY.test(row)) };
 }
 
-interface Settings extends Required<Pick<FoundCluster, "envFiles" | "variables">> {
-  readonly usesGoreman: boolean;
+interface Settings extends Pick<FoundCluster, "envFile" | "variables"> {
+  readonly notes: readonly Note[];
   /** What the tool adds for one line. */
   variablesOf(entry: Entry): { readonly PORT: string; readonly PS?: string };
 }
 
 function settingsOf(tree: Tree): Settings {
-  const { foreman, goreman } = procfileOf(tree);
-  const usual = isFile(join(tree.root, ".env")) ? [".env"] : [];
-  const envFiles = foreman.env === undefined ? usual : String(foreman.env).split(",");
-  const variables = Object.assign({}, ...envFiles.map((each) => readEnvFile(join(tree.root, each))));
+  const envFile = isFile(join(tree.root, ".env")) ? ".env" : undefined;
+  const variables = envFile ? readEnvFile(join(tree.root, envFile)) : {};
+  const options = tree.files.find((file) => /^\.[fg]oreman$/.test(file));
+  const notes: Note[] = [];
+  if (envFile) notes.push(["settings", `each run reads ${envFile}, so CI needs that file too`]);
+  if (options) notes.push(["unsure", `the options in ${options} are not followed`]);
   const readme = tree.text("README.md");
   // Only Foreman takes the first port from the variables, and tells each process its name.
-  const usesGoreman =
-    Object.keys(goreman).length > 0 || (/goreman/i.test(readme) && !/foreman/i.test(readme));
-  const first = Number(usesGoreman ? goreman.baseport : (foreman.port ?? variables.PORT)) || FIRST_PORT;
+  const usesGoreman = /goreman/i.test(readme) && !/foreman/i.test(readme);
+  const first = (!usesGoreman && Number(variables.PORT)) || FIRST_PORT;
   const variablesOf: Settings["variablesOf"] = ({ name, position }) => ({
     PORT: String(first + PORT_STEP * position),
     ...(!usesGoreman && { PS: `${name}.1` }),
   });
-  return { envFiles, variables, usesGoreman, variablesOf };
+  return { envFile, variables, notes, variablesOf };
 }
 
 function nodesAmong(entries: readonly Entry[], isStore: boolean): readonly Entry[] {
@@ -169,25 +138,4 @@ function omitted({ name }: Entry): Note {
       ? "if the nodes need it, make it the system's build"
       : "if it is a node, add it to nodes";
   return ["unsure", `${name} of the Procfile is not started; ${remedy}`];
-}
-
-/** Foreman reads only lines of the form NAME=value, and knows neither comments after a value nor variables in it. */
-function notesOn(tree: Tree, file: string, usesGoreman: boolean): Note[] {
-  const plain = new Map(
-    Array.from(
-      tree.text(file).matchAll(/^(\w+)=(?:'(.*)'|"(.*)"|(.*))$/gm),
-      ([, name, single, double, bare]) => [
-        name,
-        single ?? double?.replace(/\\(.)/g, (_, sign) => (sign === "n" ? "\n" : sign)) ?? bare,
-      ],
-    ),
-  );
-  const differing = Object.entries(readEnvFile(join(tree.root, file)))
-    .filter(([name, value]) => !usesGoreman && plain.get(name) !== value)
-    .map(([name]) => name);
-  const doubt = `${differing.join(", ")} of ${file}: Faultline reads export, comments and $NAME as Goreman does, and Foreman would give another value`;
-  return [
-    ["settings", `each run reads ${file}, so CI needs that file too`],
-    ...(differing.length > 0 ? [["unsure", doubt] as const] : []),
-  ];
 }

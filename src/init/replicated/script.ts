@@ -25,8 +25,8 @@ export interface Script {
   readonly name: string;
   readonly text: string;
   readonly command: readonly string[];
-  /** The variables of the project's `.env`, and the files that hold them. */
-  readonly settings?: Pick<FoundCluster, "envFiles" | "variables" | "notes">;
+  /** The variables of the project's `.env`, and the file that holds them. */
+  readonly settings?: Pick<FoundCluster, "envFile" | "variables" | "notes">;
 }
 
 const OF_START = /start|run|cluster|launch|boot|local|nodes|serve|dev|(^|[\W_])up\b/i;
