@@ -26,8 +26,7 @@ export function survey(root: string): Survey | undefined {
   const servers = found.filter((each) => typeof each !== "string");
   const [sure, ...others] = servers.filter(({ isDoubtful }) => !isDoubtful);
   const isMixed =
-    reasons.length > 0 ||
-    tree.files.some((file) => /\/(go\.mod|pyproject\.toml|manage\.py|package\.json)$/.test(file));
+    reasons.length > 0 || tree.files.some((file) => /\/(go\.mod|pyproject\.toml|manage\.py)$/.test(file));
   const server = sure ?? (isMixed ? undefined : servers[0]);
   if (server === undefined) {
     requireEmpty(tree, reasons[0]);

@@ -1,7 +1,12 @@
 /** Reads a project in Node. */
 import { posix } from "node:path";
 import { join as shellLine } from "shlex";
-import { type Package, packageAt, scriptsOf } from "../../../../cluster/services/start/packages.ts";
+import {
+  type Package,
+  packageAt,
+  scriptsOf,
+  workspacesAt,
+} from "../../../../cluster/services/start/packages.ts";
 import { partOf } from "../../../../workloads/openapi/parts.ts";
 import { packageManager } from "../../../project/package-manager.ts";
 import { allIn, type Server, type Setting } from "../server.ts";
@@ -39,9 +44,13 @@ const SERVED: readonly (readonly [name: string, setting: RegExp, usual: string, 
 const DOCUMENT_ROUTE = /(?:\.get\(|===)\s*["'`](\/[\w/-]*(?:openapi|swagger|docs)[.-](?:json|ya?ml))["'`]/;
 
 /** Every project that has Faultline has a package.json, so one without a server says nothing. Throws UsageError. */
-export function readNode(tree: Tree): Server | undefined {
+export function readNode(tree: Tree): Server | string | undefined {
   const { root, files } = tree;
   const found = packageAt(root);
+  const hasFramework = packagesOf(found).some((name) => FRAMEWORK.test(name));
+  const workspace = workspacesAt(root);
+  if (!hasFramework && workspace.root === root && workspace.members.some(({ folder }) => folder !== root))
+    return "it is a workspace of several packages";
   const programs = files.filter((file) => /\.([cm]?[jt]s|prisma)$/.test(file) && !NOT_SERVER.test(file));
   const written = programs.filter((file) => !BUILT.test(file));
   const sources = written.some((file) => file.includes("/")) ? written : programs;
@@ -64,9 +73,7 @@ export function readNode(tree: Tree): Server | undefined {
     language: "Node",
     name: String(manifest.name ?? ""),
     isDoubtful:
-      !packages.some((name) => FRAMEWORK.test(name)) &&
-      !/\b(node|nodemon|tsx|ts-node)\b/.test(start.line) &&
-      !/\.listen\(/.test(code),
+      !hasFramework && !/\b(node|nodemon|tsx|ts-node)\b/.test(start.line) && !/\.listen\(/.test(code),
     packages,
     sources,
     command: start.command,
