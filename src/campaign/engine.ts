@@ -52,8 +52,8 @@ export interface Campaign<Entry, Outcome> extends Ledger<Entry, Outcome>, Needs 
   /** Whether its first finding ends it. */
   readonly endsAtFinding?: boolean;
   readonly tally: Tally;
-  /** The campaign's own account of its progress, in place of an estimate from the mean time of all trials. */
-  progress?(engine: Engine<Entry>): Pick<Progress, "cells" | "secondsLeft">;
+  /** The campaign's own account of its progress. `estimate` is the seconds that are left by the mean time of all trials. */
+  progress?(estimate: number | undefined): Pick<Progress, "cells" | "secondsLeft">;
   /** Called after the existing journal has been folded into the ledger. */
   start?(engine: Engine<Entry>): void;
   /** Starts the next trial, if there is one, and resolves when its result is recorded. */
@@ -138,7 +138,8 @@ export async function conduct<Entry, Outcome>(
     const byTrials = tally.planned === undefined ? Infinity : (tally.planned - tally.done) * each;
     // A budget is a limit. It says how long a campaign lasts only if nothing else ends it.
     const isKnown = tally.cases === undefined && (tally.planned === undefined || tally.done > resumed);
-    const own = campaign.progress?.(engine) ?? { secondsLeft: isKnown ? byTrials : undefined };
+    const estimate = isKnown ? byTrials : undefined;
+    const own = campaign.progress?.(estimate) ?? { secondsLeft: estimate };
     const left = Math.max(0, Math.min(own.secondsLeft ?? Number.NaN, engine.remaining()));
     return {
       ...tally,

@@ -242,13 +242,13 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
     );
   }
 
-  progress({ spent, executor }: Engine<Trial>): Pick<Progress, "cells" | "secondsLeft"> {
+  progress(estimate: number | undefined): Pick<Progress, "cells" | "secondsLeft"> {
     const exploring = this.#explored.filter(({ key }) => !this.#trials.has(key));
     const casesOf = (id: string): number | undefined =>
       exploring.findLast(({ cell }) => cell === id)?.cases() ?? this.#hunts.get(id)?.hunter.exploring.opening;
     return {
       cells: this.#progress.cells(casesOf),
-      secondsLeft: this.#progress.secondsLeft(spent().seconds, executor.machines * this.#clusters),
+      secondsLeft: this.#progress.isUniform ? estimate : undefined,
     };
   }
 
@@ -307,7 +307,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
       return JSON.parse((await awaitTrial(trial, cutoff)).result);
     };
     const hands: Hands = {
-      follow: (cell, trial) => this.#progress.follow(cell, trial, () => spent().seconds),
+      follow: (cell, trial) => this.#progress.follow(cell, trial),
       simulate: (plan) => executor.run(suiteTrial, plan),
       simulateAndKeep: (plan) => executor.run(keptSuiteTrial, plan),
       async perform(plan, key) {

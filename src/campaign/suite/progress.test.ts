@@ -67,34 +67,21 @@ it("begins with the cells that are over, and runs the broken trials of a resumed
   expect(lines).toEqual([expect.stringMatching(/^a valid/), "c impossible: no Docker"]);
 });
 
-it("estimates the time that is left from the pace of each cell", async () => {
-  const { progress, cells } = progressOf([
-    { name: "quick", seeds: 11 },
-    { name: "real", seeds: 2, base: { place: "docker", duration: 20 } },
-  ]);
-  let now = 0;
-  const run = async (cell, seconds) => {
-    const followed = progress.follow(cell, Promise.resolve(), () => now);
-    now += seconds;
-    progress.absorb(trial(cell.id, 0));
-    await followed;
-  };
-  expect(progress.secondsLeft(now, 1)).toBeUndefined();
-  await run(cells[0], 2);
-  expect(progress.secondsLeft(now, 1)).toBe(10 * 2 + 2 * 30);
-  await run(cells[1], 50);
-  expect(progress.secondsLeft(now, 1)).toBe(10 * 2 + 50);
+it("takes only cells of one kind for a basis of an estimate", () => {
+  const [quick, real] = [{ name: "quick" }, { name: "real", base: { place: "docker" } }];
+  expect(progressOf([quick, { name: "other" }]).progress.isUniform).toBe(true);
+  expect(progressOf([quick, real]).progress.isUniform).toBe(false);
 });
 
-it("neither counts a real cell as done nor estimates the time while its failure is repeated", async () => {
+it("does not count a real cell as done while its failure is repeated", async () => {
   const { progress, cells } = progressOf([
     { name: "real", seeds: 1, base: { place: "docker", duration: 20 } },
   ]);
-  const followed = progress.follow(cells[0], Promise.resolve(), () => 0);
+  const followed = progress.follow(cells[0], Promise.resolve());
   progress.absorb({ ...failing("real", 0), failed: { times: 1, of: 1 } });
-  expect([progress.cells(() => undefined).done, progress.secondsLeft(30, 1)]).toEqual([0, undefined]);
+  expect(progress.cells(() => undefined).done).toBe(0);
   await followed;
-  expect([progress.cells(() => undefined).done, progress.secondsLeft(90, 1)]).toEqual([1, 0]);
+  expect(progress.cells(() => undefined).done).toBe(1);
 });
 
 function stored(cell: string, run: string, failures = [LOST]) {

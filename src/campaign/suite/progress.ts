@@ -1,6 +1,5 @@
-/** The progress of a suite, cell by cell: which cells run, which have finished, and how long the rest may take. */
+/** The progress of a suite, cell by cell: which cells run, and which have finished. */
 
-import { meanOf, sumOf } from "../../../core/statistics.ts";
 import { nameOf } from "../../../reports/explain/name.ts";
 import type { Acceptance } from "../../findings/accepted.ts";
 import { isNamed, signatureOf, type Violation } from "../../findings/violation.ts";
@@ -12,17 +11,12 @@ import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { type CellSummary, type SuiteSummary, summarize } from "./summary.ts";
 import { failuresIn, type Trial } from "./trial.ts";
 
-/** The seconds that a real cluster is assumed to need besides its load, until one trial has shown how long it takes. */
-const REAL_OVERHEAD = 10;
-
 interface Track {
   readonly cell: Cell;
   /** By seed. */
   readonly trials: Map<number, Trial>;
-  /** When each of its running trials began, in seconds of the suite. */
-  readonly running: number[];
-  /** How many trials this process has timed, and the seconds that they took together. */
-  readonly timed: { count: number; seconds: number };
+  /** How many of its trials are running. */
+  running: number;
   hasFailed: boolean;
   /** The state with which it was reported. */
   reported?: CellEvent["state"];
@@ -37,9 +31,6 @@ export class SuiteProgress {
   readonly #accepted: readonly Acceptance[];
   readonly #notify: (event: CellEvent) => void;
   readonly #readHeadline: HeadlineReader;
-  /** The most trials that have run at once. */
-  #lanes = 1;
-  #running = 0;
   #hasStarted = false;
 
   /** `cells` have all the seeds that the budget may reach. */
@@ -54,8 +45,7 @@ export class SuiteProgress {
     const trackOf = (cell: Cell): Track => ({
       cell,
       trials: new Map(),
-      running: [],
-      timed: { count: 0, seconds: 0 },
+      running: 0,
       hasFailed: false,
     });
     this.#tracks = new Map(cells.map((cell) => [cell.id, trackOf(cell)]));
@@ -83,7 +73,7 @@ export class SuiteProgress {
     const fails = this.#fails(track, trial);
     track.hasFailed ||= fails;
     // A headline needs a stored run. A failure is not stored if another trial, which may still run, stores the same one.
-    const isReady = (fails && trial.run !== undefined) || (track.hasFailed && track.running.length <= 1);
+    const isReady = (fails && trial.run !== undefined) || (track.hasFailed && track.running <= 1);
     if (isReady || isDone(track)) this.#report(track);
   }
 
@@ -101,27 +91,20 @@ export class SuiteProgress {
       }
   }
 
-  /** Times a trial that has just begun. `now` gives the seconds of the suite. */
-  follow({ id }: Cell, trial: Promise<void>, now: () => number): Promise<void> {
-    const { running, timed } = this.#tracks.get(id) as Track;
-    const began = now();
-    running.push(began);
-    this.#lanes = Math.max(this.#lanes, ++this.#running);
-    return trial.finally(() => {
-      this.#running--;
-      running.splice(running.indexOf(began), 1);
-      timed.count++;
-      timed.seconds += now() - began;
-    });
+  /** Counts a trial that has just begun as running, until it ends. */
+  follow({ id }: Cell, trial: Promise<void>): Promise<void> {
+    const track = this.#tracks.get(id) as Track;
+    track.running++;
+    return trial.finally(() => track.running--);
   }
 
   /** `casesOf` counts the cases of a cell's trials that are exploring. */
   cells(casesOf: (id: string) => number | undefined): CellsProgress {
     const tracks = [...this.#tracks.values()];
-    const running = tracks.filter((track) => track.running.length > 0);
+    const running = tracks.filter((track) => track.running > 0);
     return {
       total: tracks.length,
-      done: tracks.filter((track) => isDone(track) && track.running.length === 0).length,
+      done: tracks.filter((track) => isDone(track) && track.running === 0).length,
       running: running.map(({ cell, trials }) => ({
         id: cell.id,
         isReal: !isSimulated(cell),
@@ -132,36 +115,10 @@ export class SuiteProgress {
     };
   }
 
-  /**
-   * Each cell is expected to go on at its own pace. A cell that has not finished a trial is expected to be like the other
-   * cells of its kind. Undefined while that says nothing or a real failure is being repeated, and Infinity if only the
-   * budget ends the suite.
-   */
-  secondsLeft(now: number, machines: number): number | undefined {
-    const tracks = [...this.#tracks.values()];
-    const open = tracks.filter((track) => !isDone(track));
-    if (open.some(({ cell }) => cell.seeds.length === Infinity)) return Infinity;
-    if (tracks.some(isRepeating)) return undefined;
-    const usual = new Map(
-      KINDS.map((kind) => [
-        kind,
-        meanOf(tracks.flatMap((track) => (kindOf(track.cell) === kind ? (paceOf(track) ?? []) : []))),
-      ]),
-    );
-    const work = { simulated: 0, exploring: 0, real: 0 };
-    let longest = 0;
-    for (const track of open) {
-      const { cell, trials, running } = track;
-      const kind = kindOf(cell);
-      const pace = paceOf(track) ?? usual.get(kind) ?? assumedPace(cell);
-      if (pace === undefined) return undefined;
-      // A trial that has outlasted its cell's pace is evidently a long one.
-      const rests = running.map((began) => Math.max(pace - (now - began), (now - began - pace) / 2));
-      work[kind] += sumOf(rests) + pace * Math.max(0, cell.seeds.length - trials.size - running.length);
-      longest = Math.max(longest, ...rests);
-    }
-    // A machine runs one real cluster at a time.
-    return Math.max(longest, work.real / machines, sumOf(Object.values(work)) / this.#lanes);
+  /** Whether the trials so far say anything about the time of the others. A real or an exploring trial takes far longer. */
+  get isUniform(): boolean {
+    const cells = Array.from(this.#tracks.values(), ({ cell }) => cell);
+    return new Set(cells.map((cell) => (cell.explore ? "exploring" : isSimulated(cell)))).size === 1;
   }
 
   /** Only the review at the end can say whether a failure is an accepted finding, so a similar one does not count yet. */
@@ -229,26 +186,4 @@ function textOf(
 
 function isDone({ cell, trials }: Track): boolean {
   return cell.impossible !== undefined || trials.size >= cell.seeds.length;
-}
-
-/** A real failure is recorded before its reruns, so its trial goes on although it has a result. */
-function isRepeating({ cell, trials, running }: Track): boolean {
-  if (isSimulated(cell) || running.length === 0) return false;
-  return [...trials.values()].some(({ failed }) => failed !== undefined && failed.of <= cell.reruns);
-}
-
-/** The kinds of cell whose trials take similar times. */
-const KINDS = ["simulated", "exploring", "real"] as const;
-
-function kindOf(cell: Cell): (typeof KINDS)[number] {
-  return cell.explore ? "exploring" : isSimulated(cell) ? "simulated" : "real";
-}
-
-function paceOf({ timed: { count, seconds } }: Track): number | undefined {
-  return count > 0 ? seconds / count : undefined;
-}
-
-function assumedPace(cell: Cell): number | undefined {
-  const { duration } = cell.plan;
-  return kindOf(cell) === "real" && duration !== undefined ? duration + REAL_OVERHEAD : undefined;
 }
