@@ -2,7 +2,6 @@
 
 import type { Conventions } from "../../checkers/catalogue/catalogue.ts";
 import { needsOrder, observesNothing } from "../../checkers/catalogue/observations.ts";
-import { shapeOf } from "../../checkers/catalogue/shape.ts";
 import { boundedModels } from "../../checkers/transactions/bounded-models.ts";
 import { Budget, type Checker, type Validity, type Verdict } from "../../core/checker.ts";
 import { type Origin, withClientNames } from "../../core/history/formats/origin.ts";
@@ -23,7 +22,6 @@ import { atLevels } from "./consistency.ts";
 import { notRepeated, withDoubtsOfRun } from "./exported-run.ts";
 import { unexplainedFirstVersion } from "./initial-registers.ts";
 import { type InitialState, initialState, mayRewriteInitialValue } from "./initial-state.ts";
-import { initialValuesIn } from "./initial-values.ts";
 import { withHelp } from "./jobs.ts";
 import type { CheckFlags, CheckRequest } from "./request.ts";
 import { checkersOf, type ModelSource } from "./source.ts";
@@ -43,8 +41,8 @@ export interface CheckLimits {
   readonly jobs: number;
 }
 
-/** Other interpretations are tried on histories up to this many operations, with this many steps each. A hint quotes only a short value, and names few registers. */
-const HINTS = { operations: 50_000, steps: 200_000, characters: 200, registers: 5 };
+/** Other interpretations are tried on histories up to this many operations, with this many steps each. A hint names few registers. */
+const HINTS = { operations: 50_000, steps: 200_000, registers: 5 };
 
 const COARSE =
   "the times are too coarse to order the operations, since several begin and end at the same time. Record milliseconds or finer, name the unit as in start_ms, and let no spreadsheet round the times";
@@ -125,7 +123,7 @@ async function checkWithin(
     validity,
     verdicts,
     scope,
-    hints: model && validity === "invalid" ? hints(model, history, verdicts[0] as Verdict) : [],
+    hints: model && validity === "invalid" ? hints(model, history) : [],
   };
 }
 
@@ -274,7 +272,7 @@ function recorded({ run }: Case, again: readonly Verdict[]): readonly Verdict[] 
     .map((verdict) => ({ ...verdict, reason: `${verdict.reason} (as recorded)` }));
 }
 
-function hints(model: ModelCase, history: History, verdict: Verdict): readonly string[] {
+function hints(model: ModelCase, history: History): readonly string[] {
   const { name, converging, init: shape } = model.specification;
   const isEmpty = shape !== undefined && model.isInitAssumed && !name.endsWith("bank");
   const assumption = `Model ${name} assumed an empty start. If the store had an initial value, give it with --init.`;
@@ -284,9 +282,8 @@ function hints(model: ModelCase, history: History, verdict: Verdict): readonly s
       `Model ${name} assumed that versions count from 0, but no earlier change explains the first version, ${version}. If the register was changed before the test, subtract its initial version from all versions.`,
     ];
   if (history.columns.length > HINTS.operations) return isEmpty ? [assumption] : [];
-  const under = (source: ModelSource): Verdict | undefined =>
-    checkAll(checkersOf(source), history, new Budget(HINTS.steps))[0];
-  const holds = (source: ModelSource): boolean => under(source)?.validity === "valid";
+  const holds = (source: ModelSource): boolean =>
+    checkAll(checkersOf(source), history, new Budget(HINTS.steps))[0]?.validity === "valid";
   const found: string[] = [];
   if (converging !== undefined && holds(sourceOf(model, {}, converging)))
     found.push(`If reads may lag behind, it is valid: --model ${converging}`);
@@ -297,19 +294,18 @@ function hints(model: ModelCase, history: History, verdict: Verdict): readonly s
     found.push(
       `Model ${name} assumed that no register began with a value that is also written to it. If one did, use --model multi-register.`,
     );
-  let matters = false;
-  for (const init of initialValuesIn(history).filter(shapeOf(shape))) {
-    const [other, text] = [under(sourceOf(model, { init })), JSON.stringify(init)];
-    if (other?.validity === "valid" && text.length <= HINTS.characters)
-      return [...found, `If the initial value is ${text}, it is valid: --init ${quote(text)}`];
-    matters ||= other !== undefined && other.validity !== "unknown" && provenAt(other) > provenAt(verdict);
-  }
-  return matters ? [...found, assumption] : found;
+  return readsUnwritten(history) ? [...found, assumption] : found;
 }
 
-/** The index of the event by which the first anomaly is proven. */
-function provenAt({ anomalies }: Verdict): number {
-  return Math.min(...anomalies.map(({ witness }) => witness.reduce((a, b) => Math.max(a, b), -1)));
+/** Whether some result holds a number or a text that no operation has had as an argument, or the first has a late revision. */
+function readsUnwritten({ client }: History): boolean {
+  // An empty etcd has the revision 1, and its first write the revision 2.
+  if (Object(client.find(({ type }) => type === "ok")?.output).revision > 2) return true;
+  const partsOf = (value: unknown): unknown[] => [value].flat(3);
+  const given = new Set(client.flatMap(({ input }) => partsOf(input)));
+  return client.some(({ output }) =>
+    partsOf(output).some((part) => ["number", "string"].includes(typeof part) && !given.has(part)),
+  );
 }
 
 /** Throws UsageError. */

@@ -285,7 +285,7 @@ describe("--init", () => {
         const isOpen = model.endsWith("register") || cases[model] === transactions;
         expect([without, given, await code(...words, "--init", "null")]).toEqual([isOpen ? 2 : 1, 0, 1]);
         expect((await faultline("check", ...words)).text).toMatch(
-          isOpen ? /\(--init null\).*\(--init \S*7/ : /it is valid: --init /,
+          isOpen ? /\(--init null\).*\(--init \S*7/ : /assumed an empty start/,
         );
       }
     },
@@ -383,7 +383,7 @@ describe("--init", () => {
     expect(await check(1)).toEqual({ code: 1, text: expect.not.stringContaining("first version") });
   });
 
-  it("is named if it decides the first anomaly, and not otherwise", async () => {
+  it("is named if a read has a value that nobody wrote, and not otherwise", async () => {
     const stale: Call[] = [
       ["write", 1],
       ["write", 2],
