@@ -8,8 +8,13 @@ import { projectWith } from "./testing/guess.ts";
 
 const { home, cli, latest } = folder("examples/orders");
 
-it("defines an application that runs its documented operations, and overwrites nothing", async () => {
+it("defines an application that logs in and runs its documented operations, and overwrites nothing", async () => {
   writeFileSync(join(home, "package.json"), JSON.stringify({ scripts: { start: "node api.mjs" } }));
+  const document = JSON.parse(readFileSync(join(home, "openapi.json"), "utf8"));
+  const schema = { properties: { name: {}, password: {} } };
+  for (const path of ["/register", "/login"])
+    document.paths[path] = { post: { requestBody: { content: { "application/json": { schema } } } } };
+  writeFileSync(join(home, "openapi.json"), JSON.stringify(document));
   writeFileSync(join(home, "suite.yaml"), "mine");
   expect(await cli("init")).toMatchObject({ status: 0, stdout: expect.stringContaining("openapi.json") });
   expect(await cli("run --faults none --duration 2s --seed 1")).toMatchObject({ status: 0 });
