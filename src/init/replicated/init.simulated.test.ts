@@ -40,7 +40,7 @@ async function expectEnd(
 }
 
 const expectValid = (project: Folder, flags = ""): Promise<string> =>
-  expectEnd(project, `run ${flags}${CALM}`, 0, /^VALID.*linearizability/m);
+  expectEnd(project, `run ${flags}${CALM}`, 0, /^VALID.*\n +Checked +linearizability/m);
 
 describe("a definition by hand", () => {
   const project = folder(STORE);
