@@ -5,9 +5,10 @@ import { LOCALE } from "./locale.ts";
 import { noteShared } from "./modules/prototypes.ts";
 import { CORES } from "./os.ts";
 import { perfHooksOf } from "./performance.ts";
-import { refuser, withRefusals, withReviewed } from "./review/exports.ts";
+import { withRefusals, withReviewed } from "./review/exports.ts";
 import { namesOf } from "./review/names.ts";
 import { patchAtomics } from "./threads/atomics.ts";
+import { locksOf } from "./threads/locks.ts";
 import { portsOf } from "./threads/ports.ts";
 
 /** Node's class would take the default of `lastModified` from the real clock. */
@@ -57,7 +58,7 @@ function navigatorOf(guest: Guest): object {
   return copyOfModule("internal/navigator", {
     binding: () => ({ getAvailableParallelism: () => CORES, getDefaultLocale: () => LOCALE }),
     module(id) {
-      if (id === "internal/locks") return { locks: refuser(guest, "navigator.locks") };
+      if (id === "internal/locks") return { locks: guest.local(locksOf) };
       return id === "internal/process/per_thread" ? guest.process : undefined;
     },
   });

@@ -86,10 +86,12 @@ it.each([
   expect(lines).toEqual(expect.arrayContaining(expected.map((line) => `n1 ${line}`)));
 });
 
-it("keeps storage and settings within one life of one node", async () => {
-  const source = `console.log(sessionStorage.length, require("dns").getDefaultResultOrder());
-    sessionStorage.setItem("a", "b");
-    require("dns").setDefaultResultOrder("ipv6first");
+it("keeps locks, storage and settings within one life of one node", async () => {
+  const source = `navigator.locks.request("a", () => new Promise(() => {
+      console.log(sessionStorage.length, require("dns").getDefaultResultOrder());
+      sessionStorage.setItem("a", "b");
+      require("dns").setDefaultResultOrder("ipv6first");
+    }));
     setInterval(() => {}, 1e6);`;
   const during = async ({ can }) => {
     await can.processes.kill("n1");

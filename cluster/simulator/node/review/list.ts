@@ -292,9 +292,9 @@ export const REVIEWS: { readonly [module: string]: Review } = {
   wasi: { refused: "WASI" },
   worker_threads: {
     pure: "SHARE_ENV isInternalThread isMarkedAsUntransferable markAsUncloneable markAsUntransferable",
-    imitated: `BroadcastChannel MessageChannel MessagePort Worker getEnvironmentData isMainThread parentPort
+    imitated: `BroadcastChannel MessageChannel MessagePort Worker getEnvironmentData isMainThread locks parentPort
       receiveMessageOnPort resourceLimits setEnvironmentData threadId threadName workerData`,
-    refused: "locks moveMessagePortToContext postMessageToThread",
+    refused: "moveMessagePortToContext postMessageToThread",
   },
   zlib: {
     pure: "codes constants crc32 crc32c getMaxZipContentSize",

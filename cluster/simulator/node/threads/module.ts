@@ -1,6 +1,7 @@
 /** What replaces the exports of `node:worker_threads`. */
 import type { Guest } from "../guest.ts";
 import { Agenda } from "./agenda.ts";
+import { locksOf } from "./locks.ts";
 import { portsOf } from "./ports.ts";
 import type { Thread } from "./thread.ts";
 import { workerClassOf } from "./worker.ts";
@@ -12,6 +13,9 @@ export function workerThreadsOf(guest: Guest): object {
   const data = guest.mainThread === guest ? undefined : (guest as Thread).data;
   const environmentData = (data ? open(data.environmentData) : new Map()) as Map<unknown, unknown>;
   return {
+    get locks() {
+      return guest.local(locksOf);
+    },
     threadName: data?.name ?? "",
     ...ports,
     Worker: workerClassOf(guest, environmentData),

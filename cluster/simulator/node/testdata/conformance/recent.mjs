@@ -8,6 +8,7 @@ import net from "node:net";
 import { createHistogram, eventLoopUtilization, timerify } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import util from "node:util";
+import { locks, Worker } from "node:worker_threads";
 
 let attempts = 0;
 async function show(attempt) {
@@ -79,7 +80,24 @@ for (const attempt of [
   () => Temporal.Now.instant().epochNanoseconds < (fs.statSync("."), Temporal.Now.instant().epochNanoseconds),
   () => Math.abs(new File([], "a").lastModified - Date.now()) < 1000,
   () => [typeof localStorage, sessionStorage.setItem("a", 1), sessionStorage.a, sessionStorage instanceof Storage],
-  () => [navigator instanceof Navigator, navigator.userAgent, http.MessageEvent === MessageEvent],
+  () => [navigator instanceof Navigator, navigator.userAgent, navigator.locks === locks, http.MessageEvent === MessageEvent],
+  async () => {
+    const order = [];
+    const hold = (name, options = {}) => locks.request("a", options, async (lock) => void (order.push(`${name} ${lock?.mode}`), await sleep(1)));
+    const all = [hold(1, { mode: "shared" }), hold(2), hold(3, { mode: "shared" }), hold(4, { ifAvailable: true })];
+    const { held, pending } = await locks.query();
+    await Promise.all(all);
+    return [order, held.length, pending.length];
+  },
+  () => Promise.all([locks.request("b", () => sleep(50)).catch(({ name }) => name), locks.request("b", { steal: true }, () => 1)]),
+  () => locks.request("c", () => Promise.reject(new RangeError())),
+  async () => {
+    const worker = new Worker("navigator.locks.request('d', () => new Promise(() => { setInterval(() => {}, 100); require('worker_threads').parentPort.postMessage(1) }))", { eval: true });
+    await once(worker, "message");
+    const before = await locks.request("d", { ifAvailable: true }, (lock) => lock);
+    await worker.terminate();
+    return [before, await locks.request("d", ({ name }) => name)];
+  },
   async () => {
     const before = eventLoopUtilization();
     await sleep(20);
