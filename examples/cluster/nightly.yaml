@@ -24,6 +24,7 @@ matrices:
     untilBudget: true
   - name: watches # looks for events that are lost when a node needs a snapshot, or a client reads slowly
     base:
+      place: simulated
       workload: watch
       nodes: 3
       duration: 15
@@ -38,6 +39,7 @@ matrices:
     untilBudget: true
   - name: idle # looks for replicas and watches that catch up only when the next write arrives
     base:
+      place: simulated
       workload: quiet
       nodes: 3
       duration: 10
@@ -48,6 +50,7 @@ matrices:
     seeds: 2
   - name: elections # causes many elections, and delays their messages
     base:
+      place: simulated
       nodes: 5
       duration: 100
       rate: 3
@@ -60,6 +63,7 @@ matrices:
     untilBudget: true
   - name: slow-reads # looks for stale reads of one busy key, on slow networks and disks
     base:
+      place: simulated
       nodes: 3
       duration: 15
       rate: 100
@@ -72,6 +76,7 @@ matrices:
     untilBudget: true
   - name: slow-leases # tests leases that are renewed at the last moment, or by a leader that is cut off
     base:
+      place: simulated
       workload: lease
       nodes: 3
       duration: 120
@@ -105,7 +110,13 @@ matrices:
         }
     untilBudget: true
   - name: crashes # looks for acknowledged writes that are lost
-    base: { workload: set, nodes: 3, duration: 15, faults: [partition, kill, power], faultInterval: 2 }
+    base:
+      place: simulated # in containers, a loss of power needs root
+      workload: set
+      nodes: 3
+      duration: 15
+      faults: [partition, kill, power]
+      faultInterval: 2
     seeds: 2
   - name: clients # looks for lost watch events, and for wrong leases and locks
     base: { nodes: 3, duration: 20, faults: [partition, kill, clock], faultInterval: 2 }

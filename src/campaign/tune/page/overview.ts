@@ -130,6 +130,11 @@ export function overviewOf(conclusion: Conclusion): Overview {
         ...fieldsOf("Outage", isAnswered ? worstOutage(study, choice, false) : []),
         ...fieldsOf("Note", [...(inUse ? [] : translation), ...notes]),
         ...fieldsOf("Warning", caveatsWith(rated.filter((each) => !hasLost(each)))),
+        // With several networks, each table has its own in its title.
+        ...fieldsOf(
+          "Network",
+          study.networks.length === 1 ? study.networks.map((name) => networkWords(study, rated, name)) : [],
+        ),
         ["Runs", [runsOf(conclusion), ...missed.map((text) => `; ${text.replace(/\.$/, "")}`)]],
       ],
     },
