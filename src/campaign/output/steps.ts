@@ -5,6 +5,8 @@ import { counted } from "../../../reports/html/format.ts";
 import { span, type Text } from "./summary.ts";
 
 const MOST_STEPS = 10;
+/** An account has chosen its eleven best rows already, and may end with a note. */
+const WHOLE_ACCOUNT = 12;
 /** A step in YAML, or in the table of a script at fixed times. */
 const STEP = /^\s*(?:- |[\d.]+ s {2})/;
 const WRONG = / {2}# returned /;
@@ -27,7 +29,7 @@ export function shortScript(script: readonly string[]): Text[] {
 
 /** The lines of an account, in the colours of their marks. Of the `lesser` lines, the last is the first to go. */
 export function shortAccount(lines: readonly string[], lesser: readonly number[] = []): Text[] {
-  return without(lines.map(marked), lesser.toReversed(), lines.length);
+  return without(lines.map(marked), lines.length > WHOLE_ACCOUNT ? lesser.toReversed() : [], lines.length);
 }
 
 function without(lines: readonly Text[], spare: readonly number[], steps: number): Text[] {
