@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { parsePlan } from "../systems/plan.ts";
-import { suggestion } from "./names.ts";
+import { suggestion } from "./plan/names.ts";
 import { parse } from "./plan.ts";
 import { UsageError } from "./usage-error.ts";
 

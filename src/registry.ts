@@ -4,7 +4,7 @@ import { quote } from "shlex";
 import type { Backend } from "../core/backend.ts";
 import type { Checker } from "../core/checker.ts";
 import type { Fault } from "../core/fault.ts";
-import { lookUp, suggestion } from "../core/names.ts";
+import { lookUp, suggestion } from "../core/plan/names.ts";
 import type { Plan } from "../core/plan.ts";
 import { InvalidSetting, UsageError } from "../core/usage-error.ts";
 import type { WorkloadFactory } from "../core/workload.ts";

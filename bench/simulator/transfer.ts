@@ -11,7 +11,7 @@ import { cpuUsage } from "node:process";
 import { script } from "../../core/generator/script.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { NEMESIS } from "../../core/history/op.ts";
-import { lookUp } from "../../core/names.ts";
+import { lookUp } from "../../core/plan/names.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { shows } from "../../core/result/failure.ts";
 import { type Run, run } from "../../core/runner/run.ts";

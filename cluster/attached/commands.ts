@@ -1,6 +1,6 @@
 /** The user's commands: which one heals which, and their variables. */
 import { join } from "shlex";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { FaultCommand } from "./definition.ts";
 

@@ -1,6 +1,6 @@
 /** Maps the endpoints to the nodes of a plan. */
 import type { NodeId } from "../../core/history/op.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { withReplicas } from "../../core/plan/services.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { completePlan } from "../../core/system.ts";

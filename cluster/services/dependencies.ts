@@ -1,7 +1,7 @@
 /** Finds the dependencies between services: those that are declared, or else the addresses that each program reads. */
 import { unlessThrown } from "../../core/attempt.ts";
 import type { NodeId } from "../../core/history/op.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import type { ServiceAddresses } from "../../core/plan/services.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";

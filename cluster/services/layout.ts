@@ -1,6 +1,6 @@
 /** How the nodes of one service differ: in their ports, in their host names, and in the order of their first starts. */
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Program } from "./program.ts";

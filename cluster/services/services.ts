@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from "../../core/history/op.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { nodesOf, replicaNames, type ServiceAddresses, type ServiceNodes } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
 import { type ClientContext, optionsOf, type ServiceContext } from "../../core/system.ts";

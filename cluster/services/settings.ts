@@ -1,7 +1,7 @@
 /** The field `services` of a plan: for each service, its replicas and its own options. */
 
-import { suggestion } from "../../core/names.ts";
 import { merged } from "../../core/plan/layers.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { nodesOf } from "../../core/plan/services.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { parseOptions } from "../../core/system.ts";

@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import type { NodeId } from "../../core/history/op.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import type { Plan, Version } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";

@@ -2,7 +2,7 @@
 
 import type { Client } from "../client.ts";
 import type { Call, Nanos, NodeId, Outcome, Process, Signature } from "../history/op.ts";
-import { suggestion } from "../names.ts";
+import { suggestion } from "../plan/names.ts";
 import { describeAssertion } from "../result/assertions/thrown.ts";
 import { connectAhead } from "../runtime/connectable.ts";
 import type { Runtime } from "../runtime/runtime.ts";

@@ -1,6 +1,6 @@
 /** How a system declares that its nodes speak Raft. */
 import { isObject } from "../../core/history/json.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
 /**

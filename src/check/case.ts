@@ -7,7 +7,7 @@ import { holdCalls, workloadCalls } from "../../checkers/catalogue/workload-call
 import type { Checker } from "../../core/checker.ts";
 import type { Origin } from "../../core/history/formats/origin.ts";
 import type { History } from "../../core/history/history.ts";
-import { lookUp } from "../../core/names.ts";
+import { lookUp } from "../../core/plan/names.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { HistoryFile } from "../store/history-file.ts";

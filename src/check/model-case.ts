@@ -11,7 +11,7 @@ import type { Origin } from "../../core/history/formats/origin.ts";
 import type { FormatError } from "../../core/history/formats/text-source.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
-import { lookUp } from "../../core/names.ts";
+import { lookUp } from "../../core/plan/names.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { HistoryFile } from "../store/history-file.ts";
 import { about, guessedFrom, listed } from "./about.ts";

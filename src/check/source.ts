@@ -3,7 +3,7 @@
 import { type Conventions, specifications } from "../../checkers/catalogue/catalogue.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Allowances } from "../../core/history/formats/origin.ts";
-import { lookUp } from "../../core/names.ts";
+import { lookUp } from "../../core/plan/names.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { Sources } from "../project/load.ts";
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { NO_UPGRADE } from "../../cluster/services/versions.ts";
-import { lookUp } from "../../core/names.ts";
+import { lookUp } from "../../core/plan/names.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import type { Project } from "../project/config.ts";
 import { isFile } from "../project/load.ts";

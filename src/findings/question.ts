@@ -2,9 +2,9 @@
 
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { unlessThrown } from "../../core/attempt.ts";
-import { lookUp } from "../../core/names.ts";
 import { settingsOf } from "../../core/plan/hints.ts";
 import { merged } from "../../core/plan/layers.ts";
+import { lookUp } from "../../core/plan/names.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";

@@ -1,6 +1,6 @@
 /** What attached clusters add to a project: a backend that knows them, and a fault for each command of the user's own. */
 import { Attachment } from "../../cluster/attached/definition.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { commandFault } from "../../nemesis/command.ts";

@@ -2,7 +2,7 @@
 import type { Attachment } from "../../cluster/attached/definition.ts";
 import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { PlanFields } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";

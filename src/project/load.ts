@@ -3,7 +3,7 @@
 import { existsSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { code } from "../../cluster/installation.ts";
-import { lookUp } from "../../core/names.ts";
+import { lookUp } from "../../core/plan/names.ts";
 import { declareSettings } from "../../core/secrets/declared.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";

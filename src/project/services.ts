@@ -1,6 +1,6 @@
 /** Validates the services of a user's system, which may be untyped JavaScript or YAML. */
 
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { partitionShapes, targets } from "../../nemesis/targets.ts";

@@ -1,7 +1,7 @@
 /** The `clients` of a YAML system: programs that run on the tester in the folder of the file, or the built-in client of etcd. */
 import { z } from "zod";
 import { addressesOf, entryOf, servicesOf } from "../../cluster/services/services.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { replicaNumber } from "../../core/plan/services.ts";
 import { type Plan, parse } from "../../core/plan.ts";
 import type { ClientContext, ServiceContext } from "../../core/system.ts";

@@ -2,7 +2,7 @@
 import { Liquid } from "liquidjs";
 import { z } from "zod";
 import type { NumberedPeer, ServiceNodeContext } from "../../cluster/services/program.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 

@@ -1,5 +1,5 @@
 /** `run` of the public API: a test that was put together by hand gets the guards and checkers of the command line. */
-import { lookUp, suggestion } from "../../core/names.ts";
+import { lookUp, suggestion } from "../../core/plan/names.ts";
 import { type Run, run as runAsGiven, type Sink, type Test } from "../../core/runner/run.ts";
 import { stagesOf } from "../../core/runner/stage-lists.ts";
 import { UsageError } from "../../core/usage-error.ts";

@@ -3,7 +3,7 @@
  * must pass. A broken form, if there is one, must fail, which shows that the plan can still find its bug.
  */
 import { z } from "zod";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { PlanFields, type PlanInput, parse } from "../../core/plan.ts";
 import { playedFaults, withTiming } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";

@@ -1,7 +1,7 @@
 /** Translates Maelstrom's settings into a plan. */
 import { consistencyModels, consistencyName } from "../../checkers/transactions/bounded-models.ts";
 import type { Json } from "../../core/history/op.ts";
-import { lookUp } from "../../core/names.ts";
+import { lookUp } from "../../core/plan/names.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { NAME } from "../../systems/maelstrom/options.ts";

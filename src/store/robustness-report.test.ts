@@ -346,7 +346,7 @@ it("names only the clients that the report has on its page", async () => {
   await faultline("check", directory, "--page", file);
   const page = readFileSync(file, "utf8");
   const data = extracted(page, "viewer-data", 1e6);
-  expect(page).toContain("client-1: watch");
+  expect(page).toContain("client-1 watches");
   expect(data).toMatchObject({ clients: { 7: "client-3", 8: "client-1" } });
   expect(page + JSON.stringify(data)).not.toMatch(/client [78]/i);
 });

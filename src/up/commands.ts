@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { NodeLog } from "../../cluster/real/nodes/node-log.ts";
 import type { Json } from "../../core/history/op.ts";
-import { nearNames } from "../../core/names.ts";
+import { nearNames } from "../../core/plan/names.ts";
 import { type HeldCluster, SERVICE_WAIT } from "../../core/runner/held.ts";
 import { seconds } from "../../core/runtime/runtime.ts";
 import type { Step } from "../../core/script/steps.ts";

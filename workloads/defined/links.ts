@@ -1,7 +1,7 @@
 /** Turns the uses of `madeBy` in a definition into links between operations, and validates them. */
 import { mistake } from "../../checkers/properties/property.ts";
 import { recordable } from "../../checkers/properties/values.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { type ArgumentSource, argumentSource } from "./arguments.ts";
 import { type Link, type Links, placeholder, SETUP } from "./made.ts";

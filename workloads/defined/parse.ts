@@ -8,8 +8,8 @@ import type { SequentialModel } from "../../checkers/properties/sequential-model
 import { FINAL } from "../../checkers/properties/settling.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
-import { suggestion } from "../../core/names.ts";
 import type { Intended } from "../../core/plan/case.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { REPLY_BYTES } from "../reply-limits.ts";

@@ -1,6 +1,6 @@
 /** Reads what an `effects` service has recorded. */
 import type { Json } from "../../core/history/op.ts";
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import type { ServiceAddresses } from "../../core/plan/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Http } from "../http/protocol.ts";

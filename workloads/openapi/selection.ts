@@ -1,5 +1,5 @@
 /** Picks the operations of a document that the user wants and that can run, and names the others. */
-import { suggestion } from "../../core/names.ts";
+import { suggestion } from "../../core/plan/names.ts";
 import type { Omission } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ParsedOpenApi, ParsedWorkload } from "../defined/parse.ts";

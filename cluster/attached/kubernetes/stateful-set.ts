@@ -1,6 +1,6 @@
 /** Looks up the StatefulSet that the setting `kubernetes` names. */
 import { unlessThrown } from "../../../core/attempt.ts";
-import { suggestion } from "../../../core/names.ts";
+import { suggestion } from "../../../core/plan/names.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { KubernetesAttachment } from "../definition.ts";
 import { kubectlSync, type Where } from "./kubectl.ts";

@@ -1,6 +1,6 @@
 /** What npm, pnpm and yarn would run. None of them has to be installed, and nothing is downloaded. */
 import { basename } from "node:path";
-import { suggestion } from "../../../core/names.ts";
+import { suggestion } from "../../../core/plan/names.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { onPath } from "../../installation.ts";
 import { quoted } from "../../shell.ts";

@@ -2,7 +2,7 @@
 
 import type { Ability } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
-import { suggestion } from "../../../core/names.ts";
+import { suggestion } from "../../../core/plan/names.ts";
 import { nodesOf, providedBy } from "../../../core/plan/services.ts";
 import { awaitedEvents, type Plan } from "../../../core/plan.ts";
 import { completePlan, optionsOf } from "../../../core/system.ts";

@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from "node:events";
 import { z } from "zod";
-import { lookUp } from "../../../core/names.ts";
+import { lookUp } from "../../../core/plan/names.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { hasAccepted, type Scope, scopeOf } from "../../findings/review.ts";

@@ -1,5 +1,5 @@
 /** Refuses a study whose runs would not get the settings that it names. */
-import { nearNames } from "../../../core/names.ts";
+import { nearNames } from "../../../core/plan/names.ts";
 import { fieldsAt, PlanFields, type PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { isDeterministic, type Registry, systemOf, workloadOf } from "../../registry.ts";

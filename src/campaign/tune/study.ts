@@ -1,8 +1,8 @@
 /** A study: which configurations to compare, in which networks, and by what. */
 
 import { z } from "zod";
-import { suggestion } from "../../../core/names.ts";
 import { int } from "../../../core/plan/bounds.ts";
+import { suggestion } from "../../../core/plan/names.ts";
 import { RegionOptions } from "../../../core/plan/regions.ts";
 import { combinations, type PlanInput, parse } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";

@@ -1,5 +1,5 @@
 /** Checks the paths by which a study varies the parameters of a scheduled fault. */
-import { suggestion } from "../../../core/names.ts";
+import { suggestion } from "../../../core/plan/names.ts";
 import { ScheduledFault } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { fieldsOfFault } from "../../../nemesis/values.ts";

@@ -1,6 +1,6 @@
 /** The planted bugs of a system, as the zoo and an aimed hunt look for them. */
 
-import { lookUp } from "../../../core/names.ts";
+import { lookUp } from "../../../core/plan/names.ts";
 import type { Bug } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";

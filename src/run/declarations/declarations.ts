@@ -1,7 +1,7 @@
 /** What a user's definition declares, and what became of it in one run. Nothing of it may be ignored in silence. */
 import type { Verdict } from "../../../core/checker.ts";
 import type { Fault } from "../../../core/fault.ts";
-import { suggestion } from "../../../core/names.ts";
+import { suggestion } from "../../../core/plan/names.ts";
 import { ASSERTIONS } from "../../../core/result/assertions/verdict.ts";
 import type { DeclarationsReport } from "../../../core/runner/interfaces.ts";
 import { type Omission, remarksIn } from "../../../core/scope.ts";

@@ -4,7 +4,7 @@ import { FAILOVER_MS } from "../../../cluster/services/admin/nodes.ts";
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
 import { hasOnlyNodePrograms } from "../../../cluster/simulator/programs/launch.ts";
 import { isObject } from "../../../core/history/json.ts";
-import { suggestion } from "../../../core/names.ts";
+import { suggestion } from "../../../core/plan/names.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { methodsOf, publicMethodsOf } from "../../../core/runtime/methods.ts";
 import type { Omission } from "../../../core/scope.ts";

@@ -1,7 +1,7 @@
 /** Validates the calls of a script against the functions that its workload declares, before anything boots. */
 import { z } from "zod";
 import type { NodeId, Signature } from "../../../core/history/op.ts";
-import { suggestion } from "../../../core/names.ts";
+import { suggestion } from "../../../core/plan/names.ts";
 import { type Plan, parse } from "../../../core/plan.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { expectedOf, type FunctionForm, formOf, isValueExpected } from "../../../core/script/functions.ts";

@@ -1,6 +1,6 @@
 /** Validates the steps of a script or a schedule before anything boots. */
 import { takesShape } from "../../../core/fault.ts";
-import { lookUp, suggestion } from "../../../core/names.ts";
+import { lookUp, suggestion } from "../../../core/plan/names.ts";
 import { type Plan, statedSteps } from "../../../core/plan.ts";
 import { ROLES, wordsOf } from "../../../core/script/steps.ts";
 import { UsageError } from "../../../core/usage-error.ts";

@@ -1,6 +1,6 @@
 /** A misspelt name under `known` excuses nothing, and so gets a warning. */
 
-import { suggestion } from "../../../../core/names.ts";
+import { suggestion } from "../../../../core/plan/names.ts";
 import { ASSERTIONS } from "../../../../core/result/assertions/verdict.ts";
 import { wordingOf } from "../../../../reports/explain/glossary.ts";
 import { BOOKKEEPING, BUILT_IN_CHECKERS } from "../../../../reports/scope/guarantees.ts";

@@ -8,7 +8,7 @@ import type { SuiteDirectory } from "../directory.ts";
 import { isMeasured } from "../readings.ts";
 import type { SuiteSession } from "../session.ts";
 import { type Cell, isSimulated } from "../suite.ts";
-import { hasFigures, type Trial } from "../trial.ts";
+import type { Trial } from "../trial.ts";
 import { limitsOn, namedReference } from "./declared.ts";
 import { playSeeds, raceTests, Unavailable, USUAL_SECONDS } from "./race.ts";
 import { savingStep } from "./renewal.ts";
@@ -59,7 +59,8 @@ export async function checkLimits(
   const contests = tests.map(contestOf);
   if (session.saveReference === undefined) {
     // One more run of each real cluster would double the time of a small suite, so its own runs give its trend.
-    const passing = new Set(trials.filter(hasFigures).map(({ cell }) => cell));
+    // So do those of a test that has only failed, since a further run would only fail too.
+    const passing = new Set(trials.filter(({ status }) => status === "valid").map(({ cell }) => cell));
     const batches = contests
       .filter(
         ({ cell, margins, failure }) =>

@@ -1,6 +1,6 @@
 /** What `faultline repro` prints of a scenario. */
 
-import { suggestion } from "../../../../core/names.ts";
+import { suggestion } from "../../../../core/plan/names.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
 import { assignmentOf, describeLoss, lostWritesOf } from "../../../../reports/explain/lost-writes.ts";
 import { capital, listed } from "../../../../reports/html/format.ts";

@@ -5,7 +5,7 @@ import { basename } from "node:path";
 import { stderr } from "node:process";
 import { isDeepStrictEqual } from "node:util";
 import { Argument, Command, Option } from "commander";
-import { lookUp } from "../../../../core/names.ts";
+import { lookUp } from "../../../../core/plan/names.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { mergeScopes } from "../../../../core/scope.ts";

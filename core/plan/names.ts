@@ -1,5 +1,5 @@
 /** Finds things by their names, and suggests a name for one that is misspelled. */
-import { InvalidSetting } from "./usage-error.ts";
+import { InvalidSetting } from "../usage-error.ts";
 
 /** Looks up a name. Throws a UsageError that lists the known names, the closest first. */
 export function lookUp<T extends { readonly name: string }>(
