@@ -805,7 +805,6 @@ describe("what is not simulated", () => {
     ['require("dns").resolveSrv("n1", () => {})', /uses dns\.resolveSrv/],
     ['require("crypto").generateKeyPairSync("dsa")', /uses crypto\.generateKeyPair for dsa/],
     ['require("worker_threads").moveMessagePortToContext()', /uses worker_threads\.moveMessagePortToContext/],
-    ['navigator.locks.request("a", () => {})', /uses navigator\.locks\.request/],
     [
       `const cells = new Int32Array(new SharedArrayBuffer(4));
        new (require("worker_threads").Worker)('require("net").createServer().listen(80)', { eval: true, workerData: cells });

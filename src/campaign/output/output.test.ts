@@ -179,7 +179,7 @@ it("shortens a long account by its least important steps", () => {
   const findings = [{ ...finding, fails: true, explanation, lesserSteps: many((i) => 30 - i) }];
   const summary = { ...found, findings, sections: [] };
   expect(briefly(summary).join("\n")).toMatch(
-    /! fault\n +step 23\..*step 29\.\n +✗ wrong\n +\(23 steps are left out/s,
+    /! fault\n +step 21\..*step 29\.\n +✗ wrong\n +\(21 steps are left out/s,
   );
   expect(terminal(summary)).toContain("step 0.");
 });

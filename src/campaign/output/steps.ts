@@ -4,16 +4,15 @@ import { MARKS } from "../../../reports/account/text.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { span, type Text } from "./summary.ts";
 
-const MOST_STEPS = 10;
-/** An account has chosen its eleven best rows already, and may end with a note. */
-const WHOLE_ACCOUNT = 12;
+/** The lines of a script, and of an account, which has chosen its eleven best rows already and may end with a note. */
+const MOST = { script: 10, account: 12 };
 /** A step in YAML, or in the table of a script at fixed times. */
 const STEP = /^\s*(?:- |[\d.]+ s {2})/;
 const WRONG = / {2}# returned /;
 const DECISIVE = / {2}# |\{ (?:fault|heal): |\bf: (?:start|heal)-| s {2}nemesis /;
 
 /**
- * A script without the settings of its plan. A long one first gives up the steps after its wrong result, and then its
+ * A script without the settings of its plan. A long one gives up all steps after its wrong result, and then its
  * beginning, except for the faults and the steps that have a comment.
  */
 export function shortScript(script: readonly string[]): Text[] {
@@ -24,17 +23,19 @@ export function shortScript(script: readonly string[]): Text[] {
   const reached = steps.filter((i) => i < unreached);
   const end = reached.findLast((i) => WRONG.test(lines[i] as string)) ?? reached.at(-1) ?? 0;
   const earlier = steps.filter((i) => i < end && !DECISIVE.test(lines[i] as string));
-  return without(lines, [...steps.filter((i) => i > end).toReversed(), ...earlier], steps.length);
+  const later = steps.filter((i) => i > end);
+  const excess = steps.length - MOST.script;
+  return without(lines, [...later, ...earlier], excess > 0 ? Math.max(excess, later.length - 1) : 0);
 }
 
 /** The lines of an account, in the colours of their marks. Of the `lesser` lines, the last is the first to go. */
 export function shortAccount(lines: readonly string[], lesser: readonly number[] = []): Text[] {
-  return without(lines.map(marked), lines.length > WHOLE_ACCOUNT ? lesser.toReversed() : [], lines.length);
+  return without(lines.map(marked), lesser.toReversed(), lines.length - MOST.account);
 }
 
-function without(lines: readonly Text[], spare: readonly number[], steps: number): Text[] {
+function without(lines: readonly Text[], spare: readonly number[], excess: number): Text[] {
   // The line that counts the omitted steps takes the room of one.
-  const omitted = steps > MOST_STEPS ? spare.slice(0, steps - MOST_STEPS + 1) : [];
+  const omitted = excess > 0 ? spare.slice(0, excess + 1) : [];
   if (omitted.length < 2) return [...lines];
   const note = `(${counted(omitted.length, "step")} are left out here; --verbose and the report have all)`;
   return [...lines.filter((_, i) => !omitted.includes(i)), span("muted", note)];
