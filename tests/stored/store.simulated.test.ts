@@ -1,9 +1,11 @@
 /** What earlier releases stored opens whole with the packed package. reruns.simulated.test.ts has the costly uses of it. */
+
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { extracted } from "../../reports/html/html.ts";
 import { expectPages, installed } from "./testing/package.ts";
 import {
   ANOMALY,
@@ -47,7 +49,8 @@ describe("a run directory", () => {
       stdout: expect.stringMatching(printed),
     });
     await call(`report ${run}`);
-    expect(text(`${run}/report.html`)).toContain(reported);
+    const page = text(`${run}/report.html`);
+    expect(page + JSON.stringify(extracted(page, "viewer-data", 1e8))).toContain(reported);
   });
 
   it("is exported with every event", async () => {
