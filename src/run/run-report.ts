@@ -50,7 +50,7 @@ export interface RunReportOptions {
   readonly isInterim?: boolean;
 }
 
-/** By directory, the parts in memory of the newest runs whose reports are held. Those of the others are read again. */
+/** By directory, the parts in memory of the newest runs whose reports are held. Other runs are read again. */
 const inMemory = new Map<string, RunParts>();
 /** A failure and its shrunk run, or the two runs of a scenario. */
 const MOST_IN_MEMORY = 2;
